@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Remembers the values that kernel parameters had before the swarm changed them, so that a node can
@@ -31,13 +32,35 @@ public final class HostParameters {
     return String.join("", lines(Path.of(file))).strip();
   }
 
+  /** Sets a parameter, unless the kernel lacks it, as that of a device which has gone. */
+  public static void write(String file, String value) throws IOException {
+    try {
+      Files.writeString(Path.of(file), value, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      if (Files.exists(Path.of(file))) {
+        throw e;
+      }
+    }
+  }
+
+  /** Gives the chosen parameters their earlier values, and forgets all. */
+  public static void restore(Predicate<String> chosen) throws IOException {
+    for (String line : remembered()) {
+      String[] words = line.split(" ", 2);
+      if (words.length == 2 && !words[1].isEmpty() && chosen.test(words[0])) {
+        write(words[0], words[1]);
+      }
+    }
+    Files.deleteIfExists(record());
+  }
+
   /** Returns the lines of the record. */
   static List<String> remembered() {
     return lines(record());
   }
 
   /** Notes the present value, unless an earlier one is known. */
-  static void remember(String file) throws IOException {
+  public static void remember(String file) throws IOException {
     remember(file, value(file));
   }
 

@@ -1,118 +1,153 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.model.spec.Ipv4Block;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.Route;
+import io.skep.agent.netlink.RoutingRule;
+import io.skep.model.spec.IpBlock;
+import io.skep.protocol.OverlayNetwork;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Corrects what the engine leaves open in a container that has just started. */
-final class ContainerInterfaces {
+/**
+ * Corrects what the engine leaves open in a container that has just started.
+ *
+ * @param overlays its IPv4 addresses in overlay networks
+ * @param deadEnds the gateways to which older engines give even a closed container a default route
+ * @param outer its IPv4 address in a bridge of the routing mesh; empty for none
+ * @param router the host's address there, if the container has overlay networks too: a client of a
+ *     published port may have an address in one of their subnets
+ * @param outer6 the IPv6 address that it gets in that bridge; empty if it needs none. The bridges
+ *     have no IPv6 on the engine, which would make the host a router
+ * @param outbound whether it reaches the outside over IPv6
+ */
+record ContainerInterfaces(
+    Set<String> overlays,
+    Set<String> deadEnds,
+    String outer,
+    String router,
+    String outer6,
+    boolean outbound) {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerInterfaces.class);
+
   /** The routing table for replies through the gateway bridge; programs tend to use low numbers. */
   private static final int REPLIES = 21_355;
 
   /** The last place before the main table, so that the container's own rules come first. */
   private static final int PREFERENCE = 32_765;
 
-  private ContainerInterfaces() {}
+  /** Comes before the engine's default route. */
+  private static final int METRIC6 = 512;
 
-  /** Returns commands for the container's network namespace, which may be run again. */
-  static String corrections(NetworkedContainer container, NetworkState state, Links host) {
-    StringBuilder script = new StringBuilder();
-    for (String network : new TreeSet<>(Overlays.of(container))) {
-      String address = container.addresses().getOrDefault(network, "");
-      String mac = OverlayNames.mac(address);
-      if (!mac.equals(container.macs().get(address))) {
-        // Older clients cannot tell a newer engine the hardware address of an endpoint.
-        script.append(onDevice(address, "ip link set dev $device address " + mac));
+  static ContainerInterfaces of(NetworkedContainer container, NetworkState state, Links host) {
+    String outer = container.addresses().getOrDefault(NetworkEngine.MESH, "");
+    Set<String> overlays = new HashSet<>();
+    Set<String> deadEnds = new HashSet<>();
+    for (String id : Overlays.of(container)) {
+      overlays.add(container.addresses().getOrDefault(id, ""));
+      OverlayNetwork network = state.networks().get(id);
+      if (outer.isEmpty() && network != null && !Gateways.isOnHost(network, host)) {
+        deadEnds.add(OverlayNames.gateway(network));
       }
     }
-    String outer = container.addresses().get(NetworkEngine.MESH);
-    if (outer == null) {
-      // Older engines give even a closed container a default route. It leads nowhere.
-      Overlays.of(container).stream()
-          .sorted()
-          .map(state.networks()::get)
-          .filter(network -> network != null && !Gateways.isOnHost(network, host))
-          .forEach(
-              network ->
-                  script
-                      .append("ip route del default via ")
-                      .append(OverlayNames.gateway(network))
-                      .append('\n'));
-    } else {
-      String routes = ipv4(container, outer, host) + ipv6(container, outer, state);
-      script.append(routes.isEmpty() ? "" : onDevice(outer, routes));
-    }
-    return script.toString();
-  }
-
-  private static String onDevice(String address, String commands) {
-    return """
-        ip -o -4 addr show to %s | { read -r number device rest && {
-        %s
-        }; }
-        """
-        .formatted(address, commands.strip());
-  }
-
-  /** A client of a published port may have an address in the subnet of an overlay network. */
-  private static String ipv4(NetworkedContainer container, String address, Links host) {
-    if (Overlays.of(container).isEmpty()) {
-      return "";
-    }
-    long number = Ipv4Block.address(address).orElseThrow();
-    return Stream.of(OverlayNames.GATEWAY_BRIDGE, OverlayNames.MESH_BRIDGE)
-        .flatMap(name -> host.named(name).stream())
-        .flatMap(bridge -> bridge.addresses().entrySet().stream())
-        .filter(
-            own ->
-                Ipv4Block.address(own.getKey().getHostAddress())
-                    .filter(router -> (router ^ number) >> (32 - own.getValue()) == 0)
-                    .isPresent())
-        .map(own -> replies("-4", address, own.getKey().getHostAddress()))
-        .findFirst()
-        .orElse("");
-  }
-
-  /**
-   * The bridges have no IPv6 on the engine, which would make the host a router. So the node gives
-   * an address to the containers that need one.
-   */
-  private static String ipv6(NetworkedContainer container, String ipv4, NetworkState state) {
-    String address = container.addresses6().getOrDefault(NetworkEngine.MESH, "");
     boolean outbound =
         container.addresses6().keySet().stream()
             .map(state.networks()::get)
             .anyMatch(network -> network != null && !network.internal());
-    for (String subnet : List.of(OverlayNames.GATEWAY_SUBNET6, OverlayNames.MESH_SUBNET6)) {
-      if (OverlayNames.meshAddress6(subnet, ipv4).equals(address)
-          && (outbound || state.publishes(container.task()))) {
-        String router = subnet.replace("/64", "1");
-        return """
-            echo 0 > /proc/sys/net/ipv6/conf/$device/accept_ra
-            echo 0 > /proc/sys/net/ipv6/conf/$device/disable_ipv6
-            ip -6 addr replace %s/64 dev $device nodad
-            """
-                .formatted(address)
-            + replies("-6", address, router)
-            + (outbound
-                ? "ip -6 route replace default via " + router + " dev $device metric 512\n"
-                : "");
-      }
-    }
-    return "";
+    String outer6 = container.addresses6().getOrDefault(NetworkEngine.MESH, "");
+    boolean needsIpv6 =
+        !outer.isEmpty()
+            && (outbound || state.publishes(container.task()))
+            && MeshAddresses.BRIDGES.stream()
+                .map(bridge -> OverlayNames.meshAddress6(MeshIpv6.subnet(bridge), outer))
+                .anyMatch(outer6::equals);
+    String router = outer.isEmpty() || overlays.isEmpty() ? "" : router(outer, host);
+    return new ContainerInterfaces(
+        overlays, deadEnds, outer, router, needsIpv6 ? outer6 : "", outbound);
   }
 
-  private static String replies(String version, String address, String router) {
-    return """
-        ip %1$s -force -batch - <<END
-        route replace default via %3$s dev $device table %4$d
-        rule add pref %5$d from %2$s lookup %4$d
-        END
-        """
-        .formatted(version, address, router, REPLIES, PREFERENCE);
+  private static String router(String address, Links host) {
+    return MeshAddresses.BRIDGES.stream()
+        .flatMap(name -> host.named(name).stream())
+        .flatMap(bridge -> bridge.addresses().stream())
+        .filter(own -> IpBlock.overlap(own.toString(), address + "/32"))
+        .map(Address::bare)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** May be repeated. Errors do not count: the container may have ended, or have its own routes. */
+  void apply(long pid) {
+    Repairs steps = new Repairs();
+    try (Netlink kernel = Netlink.open(pid, Netlink.ROUTE)) {
+      Links devices = Links.read(kernel);
+      for (String address : overlays) {
+        devices
+            .with(address)
+            .ifPresent(device -> steps.attempt(address, () -> overlay(kernel, device, address)));
+      }
+      Link device = outer.isEmpty() ? null : devices.with(outer).orElse(null);
+      if (device != null && !router.isEmpty()) {
+        steps.attempt(outer, () -> replies(kernel, device, outer, router));
+      }
+      if (device != null && !outer6.isEmpty()) {
+        steps.attempt(outer6, () -> ipv6(kernel, pid, device));
+      }
+      for (String gateway : deadEnds) {
+        kernel.remove(Route.of(Route.MAIN, Address.any(false), 0, gateway).deletion());
+      }
+    } catch (IOException e) {
+      steps.failed(e.toString());
+    }
+    if (!steps.errors().isEmpty()) {
+      LOG.debug("the devices beside process {} stay as they are: {}", pid, steps.errors());
+    }
+  }
+
+  private static void overlay(Netlink kernel, Link device, String address) throws IOException {
+    if (!device.mac().equals(OverlayNames.mac(address))) {
+      // Older clients cannot tell a newer engine the hardware address of an endpoint.
+      kernel.change(LinkChanges.mac(device.index(), OverlayNames.mac(address)));
+    }
+  }
+
+  private void ipv6(Netlink kernel, long pid, Link device) throws IOException {
+    new KernelSetting(HostIpv6.parameter(device.name(), "accept_ra"), "0").writeIn(pid);
+    new KernelSetting(HostIpv6.parameter(device.name(), "disable_ipv6"), "0").writeIn(pid);
+    kernel.change(LinkChanges.addAddress(device.index(), Address.of(outer6 + "/64")));
+    String host = IpBlock.text(IpBlock.plus(IpBlock.first(outer6 + "/64"), 1));
+    if (outbound) {
+      kernel.change(
+          new Route(
+                  Route.Kind.ORDINARY,
+                  Route.MAIN,
+                  Address.any(true),
+                  device.index(),
+                  host,
+                  METRIC6,
+                  0)
+              .addition());
+    }
+    replies(kernel, device, outer6, host);
+  }
+
+  private static void replies(Netlink kernel, Link device, String address, String router)
+      throws IOException {
+    Address own = Address.of(address);
+    kernel.change(Route.of(REPLIES, Address.any(own.isIpv6()), device.index(), router).addition());
+    RoutingRule rule = RoutingRule.from(PREFERENCE, own, REPLIES);
+    if (!RoutingRule.read(kernel).contains(rule)) {
+      kernel.change(rule.addition());
+    }
   }
 }

@@ -1,14 +1,17 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.KernelReading.TablePlace;
-import io.skep.agent.network.Links.Link;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.LinkChanges.NewLink;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkRequest;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,128 +25,124 @@ final class GatewayAlignment {
    * How long a bridge remembers the port of an address, in hundredths of a second: 30 days. It
    * learns nothing from frames that take the {@link Shortcuts}.
    */
-  private static final long AGEING = 30L * 24 * 3600 * 100;
+  private static final int AGEING = 30 * 24 * 3600 * 100;
 
   /** The redirects that a gateway drops would use up the rate of its refusals. */
-  private static final String ROUTER =
-      """
-      sh -c 'cd /proc/sys/net; echo 1 > ipv4/ip_forward; echo 0 > ipv4/icmp_ratelimit
-      echo 0 > ipv4/conf/all/rp_filter; echo 0 > ipv4/conf/default/rp_filter
-      [ ! -e ipv6 ] || { echo 1 > ipv6/conf/all/forwarding; echo 0 > ipv6/icmp/ratelimit; }
-      ip link set lo up'""";
+  private static final List<KernelSetting> ROUTER =
+      List.of(
+          new KernelSetting("/proc/sys/net/ipv4/ip_forward", "1"),
+          new KernelSetting("/proc/sys/net/ipv4/icmp_ratelimit", "0"),
+          new KernelSetting(KernelSetting.ipv4("all", "rp_filter"), "0"),
+          new KernelSetting(KernelSetting.ipv4("default", "rp_filter"), "0"),
+          new KernelSetting(HostIpv6.parameter("all", "forwarding"), "1"),
+          new KernelSetting("/proc/sys/net/ipv6/icmp/ratelimit", "0"));
 
-  private final Links host;
-  private final Links inside;
-  private final TablePlace namespace;
-  private final StringBuilder script = new StringBuilder();
-  private final List<String> differences = new ArrayList<>();
+  private final Netlink outside;
+  private final Netlink inside;
+  private final long pid;
+  private final Repairs repairs;
 
-  private GatewayAlignment(Gateways wanted, Links host) throws IOException {
-    this.host = host;
-    this.inside = wanted.pid() == 0 ? Links.NONE : Links.read(wanted.pid());
-    this.namespace = new TablePlace(wanted.pid(), "");
-    Set<String> ports = new HashSet<>();
-    for (OverlayNetwork network : wanted.networks()) {
-      ports.add(Gateways.port(network));
-      host.named(OverlayNames.bridge(network.vxlan()))
-          .ifPresent(bridge -> network(network, bridge));
-    }
-    for (String device : host.byName().keySet()) {
-      if (Gateways.isPort(device) && !ports.contains(device)) {
-        differs(device + " is not needed", "ip link delete " + device);
-      }
-    }
+  private GatewayAlignment(Netlink outside, Netlink inside, long pid, Repairs repairs) {
+    this.outside = outside;
+    this.inside = inside;
+    this.pid = pid;
+    this.repairs = repairs;
   }
 
   /**
    * Makes the kernel hold what is wanted, and returns the differences that there were.
    *
-   * @throws IllegalStateException with the words of the kernel's tools if something failed
+   * @throws IllegalStateException with the words of the kernel if something failed
    */
-  static List<String> align(Gateways wanted, Links host) throws IOException, InterruptedException {
-    GatewayAlignment first = new GatewayAlignment(wanted, host);
-    if (!first.run().isEmpty()) {
-      // The engine may just have removed a bridge.
-      String errors = new GatewayAlignment(wanted, Links.read(0)).run();
-      if (!errors.isEmpty()) {
-        throw new IllegalStateException(errors);
+  static List<String> align(Gateways wanted, Links host) throws IOException {
+    Repairs first = attempt(wanted, host);
+    // The engine may just have removed a bridge.
+    String errors = first.errors().isEmpty() ? "" : attempt(wanted, Links.read(0)).errors();
+    if (!errors.isEmpty()) {
+      throw new IllegalStateException(errors);
+    }
+    return first.differences();
+  }
+
+  private static Repairs attempt(Gateways wanted, Links host) throws IOException {
+    Repairs repairs = new Repairs();
+    try (Netlink outside = Netlink.open(0, Netlink.ROUTE);
+        Netlink inside = Netlink.open(wanted.pid(), Netlink.ROUTE)) {
+      GatewayAlignment alignment = new GatewayAlignment(outside, inside, wanted.pid(), repairs);
+      Links gateways = wanted.pid() == 0 ? Links.NONE : Links.read(inside);
+      Set<String> ports = new HashSet<>();
+      for (OverlayNetwork network : wanted.networks()) {
+        ports.add(Gateways.port(network));
+        host.named(OverlayNames.bridge(network.vxlan()))
+            .ifPresent(
+                bridge ->
+                    repairs.attempt(
+                        "the gateway in " + bridge.name(),
+                        () -> alignment.network(network, bridge, host, gateways)));
+      }
+      for (Link device : host.byName().values()) {
+        if (Gateways.isPort(device.name()) && !ports.contains(device.name())) {
+          repairs.differs(
+              device.name() + " is not needed",
+              () -> outside.remove(LinkChanges.delete(device.index())));
+        }
       }
     }
-    return first.differences;
+    return repairs;
   }
 
-  private String run() throws InterruptedException {
-    return script.isEmpty() ? "" : new Shell().run(script.toString()).errors();
-  }
-
-  private void differs(String what, String... commands) {
-    differences.add(what);
-    script.append(String.join("\n", commands)).append('\n');
-  }
-
-  private void network(OverlayNetwork network, Link bridge) {
+  private void network(OverlayNetwork network, Link bridge, Links host, Links gateways)
+      throws IOException {
     silence(bridge);
     String port = Gateways.port(network);
+    int mtu = OverlayNames.mtu(network);
     Link outer = host.named(port).orElse(null);
-    Link inner = inside.named(bridge.name()).orElse(null);
+    Link inner = gateways.named(bridge.name()).orElse(null);
     if (outer == null || inner == null || inner.peer() != outer.index()) {
-      create(network, bridge, outer != null);
-      outer = null;
-      inner = null;
+      repairs.differs(port + " is missing");
+      if (outer != null) {
+        outside.remove(LinkChanges.delete(outer.index()));
+      }
+      create(
+          new NewLink(port, "", mtu, 0),
+          new NewLink(bridge.name(), Gateways.mac(network), mtu, pid));
+      outer = Links.read(outside).named(port).orElseThrow(IOException::new);
+      inner = Links.read(inside).named(bridge.name()).orElseThrow(IOException::new);
     }
-    if (outer == null || !outer.up() || outer.master() != bridge.index()) {
-      differs(
-          port + " is down or not in " + bridge.name(),
-          "ip link set %s master %s up".formatted(port, bridge.name()));
+    if (outer.master() != bridge.index()) {
+      NetlinkRequest entry = LinkChanges.master(outer.index(), bridge.index());
+      repairs.differs(port + " is not in " + bridge.name(), () -> outside.change(entry));
     }
-    if (inner == null || !inner.up()) {
-      differs(
-          "the gateway in " + bridge.name() + " is down",
-          namespace.in("ip link set " + bridge.name() + " up"));
-    }
+    DeviceAlignment.common(outside, repairs, outer, mtu, Set.of());
+    Set<Address> addresses = new HashSet<>();
     for (IpamPool pool : network.pools()) {
-      String gateway = String.valueOf(pool.gateway());
-      if ((pool.ofIpv4() || OverlayNames.hasIpv6()) && (inner == null || !inner.has(gateway))) {
-        String length = String.valueOf(pool.subnet()).replaceFirst(".*/", "/");
-        differs(
-            "the gateway " + gateway + " is missing",
-            namespace.in(
-                "ip addr replace %s%s dev %s%s"
-                    .formatted(gateway, length, bridge.name(), pool.ofIpv4() ? "" : " nodad")));
+      if (pool.ofIpv4() || OverlayNames.hasIpv6()) {
+        addresses.add(
+            Address.of(pool.gateway() + String.valueOf(pool.subnet()).replaceFirst(".*/", "/")));
       }
     }
+    DeviceAlignment.common(inside, repairs, inner, mtu, addresses);
   }
 
   private void silence(Link bridge) {
     if (bridge.arp()) {
-      differs(
+      repairs.differs(
           bridge.name() + " answers ARP",
-          "ip link set %s arp off type bridge ageing_time %d".formatted(bridge.name(), AGEING));
+          () -> outside.change(LinkChanges.silent(bridge.index(), AGEING)));
     }
     // Engines before 28 give the host an IPv6 address there, again at each of their starts.
-    Path ipv6 = Path.of("/proc/sys/net/ipv6/conf", bridge.name(), "disable_ipv6");
-    if (isOff(ipv6)) {
-      differs(bridge.name() + " has IPv6", "echo 1 > " + ipv6);
+    KernelSetting off = new KernelSetting(HostIpv6.parameter(bridge.name(), "disable_ipv6"), "1");
+    if (off.differs()) {
+      repairs.differs(bridge.name() + " has IPv6", off::write);
     }
   }
 
-  private static boolean isOff(Path setting) {
-    try {
-      return Files.readString(setting).strip().equals("0");
-    } catch (IOException absent) {
-      return false;
+  private void create(NewLink outer, NewLink inner) throws IOException {
+    for (KernelSetting setting : ROUTER) {
+      setting.writeIn(pid);
     }
-  }
-
-  private void create(OverlayNetwork network, Link bridge, boolean leftOver) {
-    String port = Gateways.port(network);
-    int mtu = OverlayNames.mtu(network);
-    differs(
-        port + " is missing",
-        leftOver ? "ip link delete " + port : "",
-        namespace.in(ROUTER),
-        "ip link add %s mtu %d type veth peer name %s address %s mtu %d netns %d"
-            .formatted(port, mtu, bridge.name(), Gateways.mac(network), mtu, namespace.pid()),
-        "ip link set " + port + " addrgenmode none 2>/dev/null");
+    inside.change(LinkChanges.up(Links.index(inside, "lo")));
+    outside.change(LinkChanges.addVeth(outer, inner));
+    new KernelSetting(HostIpv6.parameter(outer.name(), "disable_ipv6"), "1").write();
   }
 }

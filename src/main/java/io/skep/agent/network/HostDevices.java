@@ -1,11 +1,14 @@
 package io.skep.agent.network;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.model.json.PlainJson;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Route;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,8 +18,8 @@ import java.util.Optional;
  * @param outer the name of the one with the default route; empty if there is none
  */
 record HostDevices(List<Device> all, String outer) {
-  /** Prints what {@link #parse} reads. */
-  static final String SCRIPT = "ip -j addr show; ip -j route show default\n";
+  /** A router may have the million routes of the internet; a default route is listed early. */
+  private static final int MOST_ROUTES = 20_000;
 
   /**
    * A network device.
@@ -36,27 +39,28 @@ record HostDevices(List<Device> all, String outer) {
     }
   }
 
-  static HostDevices parse(String printed) throws IOException {
-    List<JsonNode> parts =
-        PlainJson.MAPPER
-            .readerFor(JsonNode.class)
-            .<JsonNode>readValues(PlainJson.MAPPER.createParser(printed))
-            .readAll();
-    if (parts.size() != 2) {
-      throw new IOException("the program ip does not list the host's devices and routes");
-    }
+  static HostDevices read() throws IOException {
+    Links links = Links.read(0);
     List<Device> all = new ArrayList<>();
-    for (JsonNode device : parts.getFirst()) {
-      List<String> addresses = new ArrayList<>();
-      for (JsonNode each : device.path("addr_info")) {
-        if (each.path("scope").asText().equals("global")) {
-          addresses.add(each.path("local").asText() + "/" + each.path("prefixlen").asText());
-        }
-      }
-      boolean connected = device.path("flags").toString().contains("LOWER_UP");
-      all.add(new Device(device.path("ifname").asText(), connected, addresses));
+    for (Link link :
+        links.byName().values().stream().sorted(Comparator.comparingInt(Link::index)).toList()) {
+      List<String> addresses =
+          link.addresses().stream()
+              .filter(each -> !each.ip().isLoopbackAddress())
+              .filter(each -> !each.isIpv6() || !each.ip().isLinkLocalAddress())
+              .map(Address::toString)
+              .toList();
+      all.add(new Device(link.name(), link.connected(), addresses));
     }
-    return new HostDevices(all, parts.getLast().path(0).path("dev").asText());
+    return new HostDevices(all, outer(links).map(Link::name).orElse(""));
+  }
+
+  /** The device with the default route. */
+  static Optional<Link> outer(Links links) throws IOException {
+    return Route.first(MOST_ROUTES).stream()
+        .filter(route -> route.table() == Route.MAIN && route.to().length() == 0)
+        .findFirst()
+        .flatMap(route -> links.numbered(route.device()));
   }
 
   Optional<Device> named(String name) {

@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.ContainerProcesses.Seen;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Links;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class HostNetworks implements Closeable {
     return differences;
   }
 
-  private void monitor(boolean needed) throws InterruptedException {
+  private void monitor(boolean needed) throws InterruptedException, IOException {
     if (needed && monitor == null) {
       monitor = KernelMonitor.start(touched);
     } else if (!needed && monitor != null) {

@@ -85,7 +85,7 @@ final class HostReading {
     // In a swarm without networks, managers tell a node nothing, not even of itself.
     Peer own =
         now.node(self.value()).orElse(new Peer(self.value(), "", question.address(), 0, false, ""));
-    HostDevices devices = HostDevices.parse(shell.run(HostDevices.SCRIPT).text());
+    HostDevices devices = HostDevices.read();
     List<Firewall> firewalls = Firewall.parse(shell.run(Firewall.SCRIPT).text());
     return new Subject(
         devices, firewalls, FirewallProbePlan.of(devices, now, own, question.unheard(), firewalls));

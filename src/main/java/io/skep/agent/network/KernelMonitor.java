@@ -1,46 +1,34 @@
 package io.skep.agent.network;
 
-import java.io.BufferedReader;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.NetlinkEvents;
 import java.io.IOException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tells when somebody changes the kernel's network settings, so that they need not be read all the
- * time. The programs that listen need no processor time meanwhile. If the daemon is killed, they
- * end with the next change.
+ * time. It needs no processor time meanwhile.
  */
-final class KernelMonitor implements AutoCloseable {
+final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
-  /** How long to wait before a program that has ended is started again. */
-  private static final long RESTART_MILLIS = 3000;
+  private static final Pattern OURS = Pattern.compile("vxm|(vx|ov|skep)\\d+|" + Tunnel.DEVICE);
 
-  /** A program that prints changes, and the lines that count. */
-  private enum Source {
-    DEVICES(
-        "ip monitor link address route neigh rule netconf",
-        "\\b(vx\\w+|(ov|skep)\\d+|%s|fwmark|table \\d+|forwarding|rp_filter)\\b"
-            .formatted(Tunnel.DEVICE)),
-    RULES("nft monitor", "^# new generation");
-
-    private final String command;
-    private final Pattern counts;
-
-    Source(String command, String counts) {
-      this.command = command;
-      this.counts = Pattern.compile(counts);
-    }
-  }
-
+  private final NetlinkEvents events;
   private final Runnable changed;
-  private final boolean sufficient;
-  private final ConcurrentHashMap<Source, Process> running = new ConcurrentHashMap<>();
-  private volatile boolean closed;
 
-  private KernelMonitor(Runnable changed, boolean sufficient) {
+  /** The indexes of this node's devices; used by the listening thread only. */
+  private final Set<Integer> devices = new HashSet<>();
+
+  private volatile boolean sufficient;
+
+  private KernelMonitor(NetlinkEvents events, Runnable changed, boolean sufficient) {
+    this.events = events;
     this.changed = changed;
     this.sufficient = sufficient;
   }
@@ -50,61 +38,69 @@ final class KernelMonitor implements AutoCloseable {
    *
    * @param changed is called after each change, also after those that this process makes
    */
-  static KernelMonitor start(Runnable changed) throws InterruptedException {
+  static KernelMonitor start(Runnable changed) throws IOException, InterruptedException {
     // Rules that the old iptables writes are not in nftables.
     boolean sufficient = new Shell().run("iptables --version").text().contains("nf_tables");
-    KernelMonitor monitor = new KernelMonitor(changed, sufficient);
-    for (Source source : Source.values()) {
-      Thread.ofVirtual().name("kernel-" + source).start(() -> monitor.listen(source));
-    }
+    KernelMonitor monitor = new KernelMonitor(NetlinkEvents.open(), changed, sufficient);
+    Thread.ofPlatform().daemon().name("kernel-monitor").start(monitor::listen);
     return monitor;
   }
 
   /** Whether no change can be missed at present. */
   boolean isListening() {
-    return sufficient && running.size() == Source.values().length;
+    return sufficient;
   }
 
-  private void listen(Source source) {
-    while (!closed) {
-      try {
-        Process process =
-            new ProcessBuilder(source.command.split(" ")).redirectErrorStream(true).start();
-        running.put(source, process);
-        if (closed) {
-          process.destroy();
-          return;
-        }
-        changed.run(); // There may have been changes before.
-        read(process, source);
-        running.remove(source);
-        process.destroy();
-        Thread.sleep(RESTART_MILLIS);
-      } catch (IOException e) {
-        LOG.debug("cannot listen for changes of the kernel's settings", e);
-        return;
-      } catch (InterruptedException e) {
-        return;
-      }
-    }
-  }
-
-  private void read(Process process, Source source) {
-    try (BufferedReader lines = process.inputReader()) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (source.counts.matcher(line).find()) {
-          changed.run();
-        }
-      }
+  private void listen() {
+    try {
+      lost(); // There may have been changes before.
+      events.listen(this);
     } catch (IOException e) {
-      LOG.debug("no more changes from {}", source, e); // It was closed, or will be started again.
+      LOG.debug("cannot listen for changes of the kernel's settings", e);
+    } finally {
+      sufficient = false;
     }
+  }
+
+  @Override
+  public void link(Link device, boolean gone) {
+    boolean ours = OURS.matcher(device.name()).matches();
+    if (ours || devices.contains(device.master())) {
+      changed.run();
+    }
+    if (ours && !gone) {
+      devices.add(device.index());
+    } else {
+      devices.remove(device.index());
+    }
+  }
+
+  @Override
+  public void onDevice(int device) {
+    if (devices.contains(device)) {
+      changed.run();
+    }
+  }
+
+  @Override
+  public void other() {
+    changed.run();
+  }
+
+  @Override
+  public void lost() {
+    devices.clear();
+    try {
+      Links.read(0).byName().values().forEach(device -> link(device, false));
+    } catch (IOException e) {
+      LOG.debug("cannot list the devices of this host", e);
+    }
+    changed.run();
   }
 
   /** Stops to listen. */
   @Override
   public void close() {
-    closed = true;
-    running.values().forEach(Process::destroy);
+    events.close();
   }
 }

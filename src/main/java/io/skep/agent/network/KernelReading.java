@@ -1,23 +1,16 @@
 package io.skep.agent.network;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import io.skep.agent.engine.OverlayNames;
-import io.skep.model.json.PlainJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The kernel's present network settings, as far as Skep cares for them.
+ * The present rules of iptables and nftables, as far as Skep cares for them.
  *
  * @param sections the output of one command each, by {@link Section} or {@link #sum name of a sum}
  */
@@ -29,19 +22,8 @@ record KernelReading(Map<String, String> sections) {
 
   /** What is read, and the command that does so. */
   enum Section {
-    DEVICES("ip -j -d addr show type vxlan"),
-    FORWARDING("bridge -j fdb show"),
-    PORTS("bridge -j -d link show"),
-    NEIGHBOURS("ip -j neigh show nud permanent"),
-    RULES("ip -4 rule show"),
-    RULES6("ip -6 rule show"),
-    ROUTES("ip -4 route show table all dev " + MeshAddresses.DEVICE),
-    ROUTES6("ip -6 route show table all dev " + MeshAddresses.DEVICE),
-    FORWARD("iptables -w -S DOCKER-USER"),
-    FORWARD6("ip6tables -w -S DOCKER-USER"),
-    INPUT("iptables -w -S INPUT"),
-    TUNNEL(TunnelAlignment.READ),
-    OWN("ip -4 -o addr show dev lo to " + OverlayNames.NAME_SERVER);
+    FILTER("iptables -w -S"),
+    FORWARD6("ip6tables -w -S DOCKER-USER");
 
     private final String command;
 
@@ -62,6 +44,11 @@ record KernelReading(Map<String, String> sections) {
       return pid == 0
           ? command
           : "[ ! -e %s ] || nsenter --net=%s %s".formatted(namespace, namespace, command);
+    }
+
+    /** The command that gives {@code nft} its input there. */
+    String write(String commands) {
+      return in("nft -f - <<'END'") + "\n" + commands + "END";
     }
 
     /**
@@ -105,8 +92,9 @@ record KernelReading(Map<String, String> sections) {
     return sections.getOrDefault(section.name(), "");
   }
 
-  List<String> lines(Section section) {
-    return text(section).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+  /** The lines of iptables that declare a chain, and its rules. */
+  List<String> chain(Section section, String name) {
+    return text(section).lines().filter(line -> (line + " ").startsWith(name + " ", 3)).toList();
   }
 
   /**
@@ -126,64 +114,5 @@ record KernelReading(Map<String, String> sections) {
       sum.update(' ');
     }
     return words.length + " " + sum.getValue();
-  }
-
-  private JsonNode json(Section section) {
-    String text = text(section);
-    try {
-      return text.isEmpty() ? MissingNode.getInstance() : PlainJson.MAPPER.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(section + ": no JSON: " + text, e);
-    }
-  }
-
-  /** The VXLAN devices of Skep, by name. */
-  Map<String, JsonNode> devices() {
-    Map<String, JsonNode> devices = new HashMap<>();
-    for (JsonNode each : json(Section.DEVICES)) {
-      if (VxlanDevice.ALIAS.equals(each.path("ifalias").asText())) {
-        devices.put(each.path("ifname").asText(), each);
-      }
-    }
-    return devices;
-  }
-
-  /** The entries of a device's forwarding tables, as {@link VxlanDevice#forwarding} names them. */
-  Map<String, Set<String>> forwarding() {
-    Map<String, Set<String>> entries = new HashMap<>();
-    for (JsonNode each : json(Section.FORWARDING)) {
-      String mac = each.path("mac").asText();
-      String remote = each.path("dst").asText("");
-      boolean sticky = each.path("flags").toString().contains("sticky");
-      if (!remote.isEmpty() || sticky) {
-        entries
-            .computeIfAbsent(each.path("ifname").asText(), key -> new HashSet<>())
-            .add(remote.isEmpty() ? mac : mac + " dst " + remote);
-      }
-    }
-    return entries;
-  }
-
-  /** The ports of a bridge that do not send packets back to where they came from. */
-  List<String> oneWayPorts(String bridge) {
-    return json(Section.PORTS)
-        .valueStream()
-        .filter(port -> port.path("master").asText().equals(bridge))
-        .filter(port -> !port.path("hairpin").asBoolean())
-        .map(port -> port.path("ifname").asText())
-        .toList();
-  }
-
-  /**
-   * The permanent neighbours of each device, as {@link VxlanDevice#neighbourEntries} names them.
-   */
-  Map<String, Set<String>> neighbours() {
-    Map<String, Set<String>> entries = new HashMap<>();
-    for (JsonNode each : json(Section.NEIGHBOURS)) {
-      entries
-          .computeIfAbsent(each.path("dev").asText(), key -> new HashSet<>())
-          .add(each.path("dst").asText() + " lladdr " + each.path("lladdr").asText());
-    }
-    return entries;
   }
 }

@@ -3,14 +3,19 @@ package io.skep.agent.network;
 import io.skep.agent.engine.HostAddresses;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.KernelReading.Section;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Neighbour;
+import io.skep.agent.netlink.Netlink;
 import io.skep.agent.network.KernelReading.TablePlace;
 import io.skep.model.address.PublishScope;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentAnswer.Routes;
 import io.skep.protocol.AgentQuestion.ReadPort;
 import io.skep.protocol.AgentQuestion.ReadRoutes;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,25 +41,31 @@ final class KernelRoutes {
   private static final Pattern LEAD =
       Pattern.compile("(tcp|udp|sctp) (?:\\.|dport) (\\d+)(?:-(\\d+))? (?:: )?goto (all_\\w+)");
 
-  private static final List<Section> NEEDED =
-      List.of(Section.DEVICES, Section.FORWARDING, Section.NEIGHBOURS);
-
   private final Shell shell = new Shell();
 
   /** Reads the way from a container to others in a network. */
-  Routes read(ReadRoutes wanted, List<NetworkedContainer> containers) throws InterruptedException {
-    KernelReading is =
-        KernelReading.parse(shell.run(KernelReading.script(NEEDED, List.of())).text());
-    String device = OverlayNames.device(wanted.vxlan());
-    Set<String> forwarding = is.forwarding().getOrDefault(device, Set.of());
-    Set<String> neighbours = is.neighbours().getOrDefault(device, Set.of());
+  Routes read(ReadRoutes wanted, List<NetworkedContainer> containers)
+      throws IOException, InterruptedException {
+    Optional<Link> device;
+    List<Neighbour> entries;
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      device = Links.read(kernel).named(OverlayNames.device(wanted.vxlan()));
+      entries = Neighbour.read(kernel, device.map(link -> Set.of(link.index())).orElse(Set.of()));
+    }
+    Map<String, String> macs = new HashMap<>();
+    Map<String, String> remotes = new HashMap<>();
+    for (Neighbour each : entries) {
+      switch (each.table()) {
+        case ADDRESSES -> macs.put(each.address(), each.mac());
+        case VXLAN -> remotes.put(each.mac(), each.address());
+        case BRIDGE -> {}
+      }
+    }
     Map<String, String> nodes = new TreeMap<>();
     for (String address : wanted.addresses()) {
       String mac = OverlayNames.mac(address);
-      if (neighbours.contains(address + " lladdr " + mac)) {
-        forwarding.stream()
-            .filter(entry -> entry.startsWith(mac + " dst "))
-            .forEach(entry -> nodes.put(address, entry.substring((mac + " dst ").length())));
+      if (mac.equals(macs.get(address)) && remotes.containsKey(mac)) {
+        nodes.put(address, remotes.get(mac));
       }
     }
     List<NetworkedContainer> clients =
@@ -68,8 +79,7 @@ final class KernelRoutes {
       Pattern task = Pattern.compile("\\b" + Pattern.quote(vip) + " \\. \\w+ : ([0-9.]+)");
       backends.addAll(addresses(task, listed(place, "vips", vip, "map %s tasks")));
     }
-    var there = is.devices().get(device);
-    boolean up = there != null && there.path("flags").toString().contains("\"UP\"");
+    boolean up = device.filter(Link::up).isPresent();
     return new Routes(!clients.isEmpty(), up, backends, nodes);
   }
 

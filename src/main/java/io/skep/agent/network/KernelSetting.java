@@ -2,6 +2,8 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.HostParameters;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.ContainerSockets;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -19,7 +21,7 @@ record KernelSetting(String file, String value) {
           new KernelSetting(ipv4(OverlayNames.GATEWAY_BRIDGE, "route_localnet"), "1"),
           new KernelSetting("/proc/sys/net/ipv4/ip_forward", "1"));
 
-  private static String ipv4(String device, String name) {
+  static String ipv4(String device, String name) {
     return "/proc/sys/net/ipv4/conf/" + device + "/" + name;
   }
 
@@ -34,13 +36,21 @@ record KernelSetting(String file, String value) {
     return MeshAddresses.BRIDGES.stream().anyMatch(bridge -> file.contains("/" + bridge + "/"));
   }
 
-  /** A command that sets the value. A bridge may outlast the swarm, so its old one is noted. */
-  String command() {
-    String note =
-        isOfBridge()
-            ? "grep -qs \"^$f \" RECORD || echo \"$f $(cat $f)\" 2>/dev/null >> RECORD; "
-                .replace("RECORD", HostParameters.record().toString())
-            : "";
-    return "f=%s; [ ! -e $f ] || { %secho %s > $f; }\n".formatted(file, note, value);
+  /** Sets it on the host. A bridge may outlast the swarm, so its old value is noted. */
+  void write() throws IOException {
+    if (isOfBridge()) {
+      HostParameters.remember(file);
+    }
+    HostParameters.write(file, value);
+  }
+
+  /** Sets it in the network namespace of a process. */
+  void writeIn(long pid) throws IOException {
+    ContainerSockets.open(
+        pid,
+        () -> {
+          HostParameters.write(file, value);
+          return this;
+        });
   }
 }

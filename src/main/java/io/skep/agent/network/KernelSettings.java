@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Netlink;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
 import java.io.IOException;
@@ -8,13 +8,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +18,6 @@ import org.jspecify.annotations.Nullable;
  * more than most changes do, so it happens only to find what others have changed. Not thread-safe.
  */
 final class KernelSettings {
-  /**
-   * What the tools say although nothing has failed: that a container has ended, and that devices
-   * came or went while {@code ip} or {@code bridge} looked for one by its name.
-   */
-  private static final List<String> HARMLESS =
-      List.of("nsenter: cannot open", "Dump was interrupted");
 
   private final Shell shell = new Shell();
   private final Shortcuts shortcuts = new Shortcuts();
@@ -62,7 +52,7 @@ final class KernelSettings {
    *     have left anything
    * @param port the UDP port of overlay networks
    * @param read whether to look for changes of others; without it, what was written last counts
-   * @throws IllegalStateException with the words of the kernel's tools if something failed
+   * @throws IllegalStateException with the words of the kernel or its tools if something failed
    */
   List<String> align(
       WantedNetworks wanted,
@@ -73,75 +63,61 @@ final class KernelSettings {
       throws InterruptedException, IOException {
     WantedNetworks known =
         !read && !failed && before != null && wanted.hasFrameOf(before) ? before : null;
-    Set<Section> sections = EnumSet.noneOf(Section.class);
-    if (known == null) {
-      sections = EnumSet.allOf(Section.class);
-    } else if (wanted.mesh() && !wanted.bridged().equals(known.bridged())) {
-      sections.add(Section.PORTS); // The engine has connected another container to the bridge.
-    }
+    Repairs repairs = new Repairs();
     Map<Long, Long> changes = changes(wanted);
-    KernelReading is = read(sections, toCompare(wanted, changes, known == null));
-    Alignment alignment = new Alignment(is, port);
-    if (known == null) {
-      alignment.tunnel(wanted.tunnel(), before == null ? Tunnel.NONE : before.tunnel(), keys);
-    }
-    if (known != null) {
-      alignment.entriesSince(known.devices(), wanted.devices());
-    } else {
-      alignment.devices(wanted.devices());
-    }
-    if (!sections.isEmpty() && wanted.mesh()) {
-      alignment.settings(KernelSetting.MESH);
-      alignment.ownPorts();
-    }
-    if (known == null && wanted.mesh()) {
-      alignment.replyRoutes(OverlayNames.hasIpv6());
-      alignment.passage();
-    }
-    if (known == null && !wanted.names().isEmpty()) {
-      alignment.nameServer(wanted.names());
-    }
-    Map<TablePlace, ElementChanges> elements = new LinkedHashMap<>();
-    RulesetChanges edits = new RulesetChanges();
-    Map<TablePlace, AppliedTable> tables = new HashMap<>();
-    wanted
-        .tables()
-        .forEach(
-            (place, table) -> {
-              AppliedTable old = applied.getOrDefault(place, AppliedTable.NONE);
-              long count = changes.getOrDefault(place.pid(), old.changes());
-              boolean same = count == old.changes() || isSame(old.sum(), is.sum(place));
-              Optional<ElementChanges> few =
-                  same && place.pid() > 0
-                      ? edits.ofElements(old.ruleset(), table)
-                      : Optional.empty();
-              few.filter(each -> !each.isEmpty()).ifPresent(each -> elements.put(place, each));
-              String commands =
-                  few.isPresent() ? "" : same ? edits.between(old.ruleset(), table) : table.whole();
-              table(alignment, place, commands, old, same);
-              boolean kept = commands.isEmpty();
-              String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
-              tables.put(place, new AppliedTable(table, count, kept ? sum : ""));
-            });
-    write(
-        corrections(wanted, before)
-            + alignment.script()
-            + removal(wanted, before)
-            + disconnected(wanted));
-    List<String> differences = new ArrayList<>(alignment.differences());
-    for (Map.Entry<TablePlace, ElementChanges> each : elements.entrySet()) {
-      TablePlace place = each.getKey();
-      differences.add(place.toString());
-      if (!each.getValue().write(place.pid())) {
-        Ruleset table = wanted.tables().getOrDefault(place, Ruleset.NONE);
-        write(place.in("nft -f - <<'END'") + "\n" + table.whole() + "END\n");
+    KernelReading is =
+        read(
+            known == null && wanted.mesh() ? EnumSet.allOf(Section.class) : List.of(),
+            toCompare(wanted, changes, known == null));
+    failed = true;
+    Map<TablePlace, AppliedTable> tables;
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      interfaces(wanted, before);
+      DeviceAlignment devices = new DeviceAlignment(kernel, repairs);
+      if (known == null) {
+        Tunnel last = before == null ? Tunnel.NONE : before.tunnel();
+        TunnelAlignment.align(kernel, repairs, wanted.tunnel(), last, keys);
+        devices.align(wanted.devices(), port);
+        HostSettings.nameServer(kernel, repairs, !wanted.names().isEmpty());
+      } else {
+        devices.entriesSince(known.devices(), wanted.devices());
       }
+      boolean ipv6 = wanted.meshDevice().filter(VxlanDevice::hasIpv6).isPresent();
+      if (wanted.mesh() && (known == null || !wanted.bridged().equals(known.bridged()))) {
+        HostSettings.forMesh(kernel, repairs, ipv6);
+      }
+      HostRouting routing = new HostRouting(kernel, repairs);
+      if (known == null || !wanted.meshDevice().equals(known.meshDevice())) {
+        routing.add(wanted);
+      }
+
+      List<Correction> commands = new ArrayList<>();
+      if (known == null && wanted.mesh()) {
+        commands.addAll(MeshPassages.all(is, wanted, port));
+      } else if (!wanted.mesh() && (before == null || before.mesh())) {
+        // Forwarding ends before the table that confines it.
+        repairs.attempt("the host's parameters", () -> MeshIpv6.remove(kernel));
+        commands.add(deletion(new TablePlace(0, Mesh.TABLE)));
+        commands.add(new Correction("", MeshPassages.removal()));
+      }
+      tables = tables(wanted, is, changes, commands, repairs);
+      repairs.run(commands);
+      if (repairs.errors().isEmpty()) {
+        routing.removeSurplus();
+        if (ipv6 && known == null) {
+          MeshIpv6.forward(repairs);
+        }
+      }
+    }
+    if (!repairs.errors().isEmpty()) {
+      applied.clear();
+      throw new IllegalStateException(repairs.errors());
     }
     if (changes.getOrDefault(0L, 0L) != hostChanges) {
       shortcuts.suspect();
     }
     if (shortcuts.align(wanted.gateways(), wanted.addresses(), read)) {
-      differences.add("the shortcuts of overlay networks were changed");
+      repairs.differs("the shortcuts of overlay networks were changed");
     }
     Map<Long, Long> written = changes(wanted);
     hostChanges = written.getOrDefault(0L, 0L);
@@ -151,32 +127,72 @@ final class KernelSettings {
                 table.ruleset(), written.getOrDefault(place.pid(), table.changes()), table.sum()));
     applied = tables;
     failed = false;
-    return differences;
+    return repairs.differences();
   }
 
-  /** Their errors do not count: the container may have ended, or have its own routes. */
-  private static String corrections(WantedNetworks wanted, @Nullable WantedNetworks before) {
-    StringBuilder script = new StringBuilder();
+  private static void interfaces(WantedNetworks wanted, @Nullable WantedNetworks before) {
     wanted
-        .corrections()
+        .interfaces()
         .forEach(
-            (place, commands) -> {
-              if (before == null || !commands.equals(before.corrections().get(place))) {
-                script.append(place.in("sh -c '" + commands + "' 2>/dev/null\n"));
+            (pid, interfaces) -> {
+              if (before == null || !interfaces.equals(before.interfaces().get(pid))) {
+                interfaces.apply(pid);
               }
             });
-    return script.toString();
   }
 
-  private static void table(
-      Alignment alignment, TablePlace place, String commands, AppliedTable old, boolean same) {
+  /** Writes the changes of a few elements at once, and adds commands for all other changes. */
+  private Map<TablePlace, AppliedTable> tables(
+      WantedNetworks wanted,
+      KernelReading is,
+      Map<Long, Long> changes,
+      List<Correction> commands,
+      Repairs repairs) {
+    RulesetChanges edits = new RulesetChanges();
+    Map<TablePlace, AppliedTable> tables = new HashMap<>();
+    wanted
+        .tables()
+        .forEach(
+            (place, table) -> {
+              AppliedTable old = applied.getOrDefault(place, AppliedTable.NONE);
+              long count = changes.getOrDefault(place.pid(), old.changes());
+              boolean same = count == old.changes() || isSame(old.sum(), is.sum(place));
+              ElementChanges few =
+                  same && place.pid() > 0
+                      ? edits.ofElements(old.ruleset(), table).orElse(null)
+                      : null;
+              String text = "";
+              if (few == null) {
+                text = same ? edits.between(old.ruleset(), table) : table.whole();
+              } else if (!few.isEmpty() && few.write(place.pid())) {
+                repairs.differs(place.toString());
+              } else if (!few.isEmpty()) {
+                text = table.whole();
+              }
+              if (!text.isEmpty()) {
+                commands.add(new Correction(difference(place, old, same), place.write(text)));
+              }
+              String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
+              tables.put(place, new AppliedTable(table, count, text.isEmpty() ? sum : ""));
+            });
+    // Containers that have left all networks may run on.
+    places.stream()
+        .filter(place -> place.pid() > 0 && !tables.containsKey(place))
+        .filter(place -> ProcessHandle.of(place.pid()).isPresent())
+        .forEach(place -> commands.add(deletion(place)));
+    places = Set.copyOf(tables.keySet());
+    return tables;
+  }
+
+  private static Correction deletion(TablePlace place) {
+    return new Correction("", place.in("nft delete table " + place.table()) + " 2>/dev/null");
+  }
+
+  private static String difference(TablePlace place, AppliedTable old, boolean same) {
     boolean isNew = old.equals(AppliedTable.NONE);
     // Without a checksum, the change may as well be one of the engine in a table of its own.
     boolean isUnclear = !isNew && !same && place.pid() == 0 && old.sum().isEmpty();
-    if (!commands.isEmpty()) {
-      alignment.table(
-          place, commands, isUnclear ? "" : place + (same || isNew ? "" : " was changed"));
-    }
+    return isUnclear ? "" : place + (same || isNew ? "" : " was changed");
   }
 
   private static boolean isSame(String before, String now) {
@@ -211,38 +227,5 @@ final class KernelSettings {
       }
     }
     return chosen;
-  }
-
-  private void write(String script) throws InterruptedException {
-    if (script.isEmpty()) {
-      return;
-    }
-    String errors =
-        Stream.of(shell.run(script).errors())
-            .flatMap(String::lines)
-            .filter(line -> HARMLESS.stream().noneMatch(line::startsWith))
-            .collect(Collectors.joining("\n"));
-    if (!errors.isEmpty()) {
-      applied.clear();
-      failed = true;
-      throw new IllegalStateException(errors);
-    }
-  }
-
-  /** Removes the tables of containers that have left all networks, and may run on. */
-  private String disconnected(WantedNetworks wanted) {
-    String script =
-        places.stream()
-            .filter(place -> place.pid() > 0 && !wanted.tables().containsKey(place))
-            .map(Removal::table)
-            .collect(Collectors.joining());
-    places = Set.copyOf(wanted.tables().keySet());
-    return script;
-  }
-
-  private static String removal(WantedNetworks wanted, @Nullable WantedNetworks old) {
-    boolean mesh = !wanted.mesh() && (old == null || old.mesh());
-    boolean served = wanted.names().isEmpty() && (old == null || !old.names().isEmpty());
-    return (mesh ? Removal.mesh() : "") + (served ? Removal.names() : "");
   }
 }

@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Address;
 import io.skep.agent.network.MeshTranslation.Destinations;
 import io.skep.model.address.PublishScope;
 import io.skep.model.spec.NetworkSpec.IpamPool;
@@ -13,6 +14,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,9 +33,6 @@ import java.util.stream.Stream;
 final class Mesh {
   /** The table of the routing mesh on the host. */
   static final String TABLE = "inet skep";
-
-  /** The table in which earlier releases address replies to other nodes. */
-  static final String REPLIES_TABLE = "netdev skep";
 
   /** The size of the largest packet between nodes, in bytes. */
   private static final int MTU = 1450;
@@ -111,12 +109,12 @@ final class Mesh {
   VxlanDevice device(String local) {
     Map<String, String> remotes = new TreeMap<>();
     Map<String, String> neighbours = new TreeMap<>();
-    Set<String> addresses = new TreeSet<>();
-    addresses.add(MeshAddresses.ipv4(self.number()) + "/18");
+    Set<Address> addresses = new HashSet<>();
+    addresses.add(Address.of(MeshAddresses.ipv4(self.number()) + "/18"));
     boolean ipv6 = needsIpv6();
     boolean open = !ports.all().isEmpty();
     if (ipv6) {
-      addresses.add(MeshAddresses.ipv6(self.number()) + "/64");
+      addresses.add(Address.of(MeshAddresses.ipv6(self.number()) + "/64"));
     }
     for (Peer peer : others()) {
       String mac = MeshAddresses.mac(peer.number());

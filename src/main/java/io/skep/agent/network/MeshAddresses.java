@@ -23,6 +23,9 @@ final class MeshAddresses {
   /** Is set in the packet marks of replies to other nodes; the lower 16 bits are their number. */
   static final int MARK = 0x10000;
 
+  /** The numbers of nodes are lower than this. */
+  static final int NODES = 1 << 14;
+
   private static final String PREFIX6 = "fd53:6b65:7000::";
   private static final long FIRST = Ipv4Block.address("169.254.64.0").orElseThrow();
   private static final long FIRST_IN_TUNNEL = Ipv4Block.address("169.254.128.0").orElseThrow();
@@ -44,7 +47,7 @@ final class MeshAddresses {
         address.matches(PREFIX6 + "[0-9a-f]{1,4}")
             ? Long.parseLong(address.substring(PREFIX6.length()), 16)
             : Ipv4Block.address(address).orElse(0L) - FIRST;
-    return node > 0 && node < 1 << 14 ? OptionalInt.of((int) node) : OptionalInt.empty();
+    return node > 0 && node < NODES ? OptionalInt.of((int) node) : OptionalInt.empty();
   }
 
   static String ipv6(int node) {

@@ -3,7 +3,13 @@ package io.skep.agent.network;
 import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.HostParameters;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
 import io.skep.model.spec.IpBlock;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,48 +37,45 @@ final class MeshIpv6 {
     return SUBNETS.getOrDefault(bridge, "");
   }
 
-  private static List<String> addresses(String bridge) {
-    return List.of(
-        IpBlock.text(IpBlock.plus(IpBlock.first(subnet(bridge)), 1)) + "/64", LINK_LOCAL);
+  private static List<Address> addresses(String bridge) {
+    String first = IpBlock.text(IpBlock.plus(IpBlock.first(subnet(bridge)), 1));
+    return List.of(Address.of(first + "/64"), Address.of(LINK_LOCAL));
   }
 
-  /** Returns commands that give the host its addresses in the bridges that exist. */
-  static String bridges() {
-    StringBuilder script = new StringBuilder();
-    for (String bridge : MeshAddresses.BRIDGES) {
-      KernelSetting on = new KernelSetting(HostIpv6.parameter(bridge, "disable_ipv6"), "0");
-      if (on.differs()) {
-        script.append(on.command());
-      }
-      for (String address : addresses(bridge)) {
-        String plain = address.substring(0, address.indexOf('/'));
-        if (!HostParameters.value(on.file()).isEmpty() && !HostIpv6.has(bridge, plain)) {
-          // The engine may remove the bridge at any time.
-          script.append("ip addr replace %s dev %s nodad 2>/dev/null\n".formatted(address, bridge));
-        }
+  /** Gives the host its addresses in a bridge. */
+  static void bridge(Netlink kernel, Link bridge) throws IOException {
+    KernelSetting on = new KernelSetting(HostIpv6.parameter(bridge.name(), "disable_ipv6"), "0");
+    if (on.differs()) {
+      on.write();
+    }
+    for (Address address : addresses(bridge.name())) {
+      // The engine may remove the bridge at any time, and one with a small MTU has no IPv6.
+      if (!bridge.addresses().contains(address) && HostParameters.value(on.file()).equals("0")) {
+        kernel.change(LinkChanges.addAddress(bridge.index(), address));
       }
     }
-    return script.toString();
   }
 
   /**
-   * Returns commands that turn forwarding on, once the host's routes are safe from that. Devices
-   * that appear later remain those of a host, and so listen to routers from the start.
+   * Turns forwarding on, once the host's routes are safe from that. Devices that appear later
+   * remain those of a host, and so listen to routers from the start.
    */
-  static String forwarding() {
+  static void forward(Repairs repairs) {
     HostIpv6.keepRouters();
     if (!HostIpv6.wasNoRouter()) {
-      return ""; // The host forwards by itself, or its routes could not be made safe.
+      return; // The host forwards by itself, or its routes could not be made safe.
     }
     if (!HostIpv6.forwards()) {
-      return write("all", 1) + write("default", 0);
+      repairs.differs("IPv6 forwarding is off", forwarding("all", "1")::write);
     }
-    boolean later = HostParameters.value(HostIpv6.parameter("default", "forwarding")).equals("1");
-    return later ? write("default", 0) : "";
+    KernelSetting later = forwarding("default", "0");
+    if (later.differs()) {
+      repairs.attempt(later.file(), later::write);
+    }
   }
 
-  private static String write(String device, int value) {
-    return "echo " + value + " > " + HostIpv6.parameter(device, "forwarding") + "\n";
+  private static KernelSetting forwarding(String device, String value) {
+    return new KernelSetting(HostIpv6.parameter(device, "forwarding"), value);
   }
 
   /**
@@ -103,26 +106,24 @@ final class MeshIpv6 {
   }
 
   /**
-   * Returns a script that takes the addresses away and restores the host's parameters. Forwarding
-   * stays on, with the routers' routes kept, if a network of the engine has IPv6 by now.
+   * Takes the addresses away and restores the host's parameters. Forwarding stays on, with the
+   * routers' routes kept, if a network of the engine has IPv6 by now.
    */
-  static String removal() {
-    StringBuilder script = new StringBuilder();
-    for (String bridge : MeshAddresses.BRIDGES) {
-      for (String address : addresses(bridge)) {
-        script.append("ip addr del %s dev %s 2>/dev/null\n".formatted(address, bridge));
+  static void remove(Netlink kernel) throws IOException {
+    boolean kept = false;
+    for (Link link : Links.read(kernel).byName().values()) {
+      if (MeshAddresses.BRIDGES.contains(link.name())) {
+        for (Address address : addresses(link.name())) {
+          if (link.addresses().contains(address)) {
+            kernel.remove(LinkChanges.deleteAddress(link.index(), address));
+          }
+        }
       }
+      kept |=
+          link.name().matches("docker0|br-[0-9a-f]{12}")
+              && link.addresses().stream()
+                  .anyMatch(each -> each.isIpv6() && !each.ip().isLinkLocalAddress());
     }
-    return script
-        + """
-        kept='^$'
-        ip -6 -o addr show scope global 2>/dev/null |
-          grep -qE '^[0-9]+: (docker0|br-[0-9a-f]{12}) ' && kept='/(forwarding|accept_ra) '
-        grep -svE "$kept" RECORD | while read -r file value; do
-          [ ! -e "$file" ] || echo "$value" > "$file"
-        done
-        rm -f RECORD
-        """
-            .replace("RECORD", HostParameters.record().toString());
+    HostParameters.restore(kept ? file -> !file.matches(".*/(forwarding|accept_ra)") : _ -> true);
   }
 }

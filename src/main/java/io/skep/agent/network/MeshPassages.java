@@ -1,7 +1,8 @@
 package io.skep.agent.network;
 
-import io.skep.agent.network.TunnelAlignment.Correction;
+import io.skep.agent.network.KernelReading.Section;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,7 +16,23 @@ final class MeshPassages {
 
   private static final String OF_TUNNEL = "--comment skep-tunnel";
 
+  private static final String OF_NAMES = "--comment skep-names";
+
   private MeshPassages() {}
+
+  /** Returns what lets the packets of the mesh, of overlay networks and of the tunnel pass. */
+  static List<Correction> all(KernelReading is, WantedNetworks wanted, int port) {
+    List<String> overlays =
+        wanted.devices().stream().map(VxlanDevice::master).filter(name -> !name.isEmpty()).toList();
+    List<String> input = is.chain(Section.FILTER, "INPUT");
+    return Stream.of(
+            corrections(false, is.chain(Section.FILTER, "DOCKER-USER"), overlays),
+            corrections(true, is.chain(Section.FORWARD6, "DOCKER-USER"), overlays),
+            tunnel(input, !wanted.tunnel().equals(Tunnel.NONE), port),
+            names(input, wanted.names()))
+        .flatMap(List::stream)
+        .toList();
+  }
 
   /**
    * Returns what puts the rules into the engine's chain for users, behind those of the user.
@@ -83,12 +100,33 @@ final class MeshPassages {
     String rule =
         "INPUT -i %s -p udp -m udp --dport %d -m comment %s -j ACCEPT"
             .formatted(Tunnel.DEVICE, port, OF_TUNNEL);
-    List<Correction> all = new ArrayList<>();
-    if (wanted && !input.isEmpty() && !input.contains("-A " + rule)) {
-      all.add(new Correction("iptables: no " + rule, "iptables -w -I " + rule));
+    return commented(input, OF_TUNNEL, wanted ? List.of(rule) : List.of());
+  }
+
+  /** Returns what lets containers ask the name server at these addresses of the host. */
+  private static List<Correction> names(List<String> input, Collection<String> addresses) {
+    List<String> rules = new ArrayList<>();
+    for (String address : addresses) {
+      for (String protocol : List.of("tcp", "udp")) {
+        rules.add(
+            "INPUT -d %s/32 -p %s -m %s --dport 53 -m comment %s -j ACCEPT"
+                .formatted(address, protocol, protocol, OF_NAMES));
+      }
     }
-    for (String line : input) {
-      if (line.contains(OF_TUNNEL) && !(wanted && line.equals("-A " + rule))) {
+    return commented(input, OF_NAMES, rules);
+  }
+
+  /** Returns what leaves a chain with exactly these rules of a comment, at its beginning. */
+  private static List<Correction> commented(
+      List<String> chain, String comment, List<String> rules) {
+    List<Correction> all = new ArrayList<>();
+    for (String rule : rules) {
+      if (!chain.isEmpty() && !chain.contains("-A " + rule)) {
+        all.add(new Correction("iptables: no " + rule, "iptables -w -I " + rule));
+      }
+    }
+    for (String line : chain) {
+      if (line.contains(comment) && !rules.contains(line.substring("-A ".length()))) {
         all.add(new Correction("iptables: needless " + line, "iptables -w -D" + line.substring(2)));
       }
     }
@@ -98,7 +136,8 @@ final class MeshPassages {
   /** Returns a script that removes all of the rules. */
   static String removal() {
     StringBuilder script =
-        new StringBuilder(removal("iptables", "INPUT", ".* " + OF_TUNNEL + " .*"));
+        new StringBuilder(
+            removal("iptables", "INPUT", ".* " + OF_TUNNEL + " .*\n.* " + OF_NAMES + " .*"));
     for (boolean ipv6 : List.of(false, true)) {
       String rules =
           "-i ov[0-9]* -o ov[0-9]*" + OF_OVERLAY + "\n" + String.join("\n", ofMesh(ipv6));

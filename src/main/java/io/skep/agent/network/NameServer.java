@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.netlink.ContainerSockets;
 import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;

@@ -28,7 +28,7 @@ final class NetworkRounds {
   /** The same if changes are told, as a few settings have no messages. */
   private static final Duration RARE_CHECK = Duration.ofSeconds(15);
 
-  /** What that grows to while nothing happens. A check starts some twenty programs. */
+  /** What that grows to while nothing happens. */
   private static final Duration RAREST_CHECK = Duration.ofMinutes(1);
 
   /**

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Links;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.util.List;

@@ -92,7 +92,7 @@ final class PathProbes implements AutoCloseable {
     try {
       device.create(local, port, mtu);
       tunnel.listen();
-    } catch (RuntimeException | InterruptedException e) {
+    } catch (IOException | RuntimeException | InterruptedException e) {
       probes.close();
       throw e;
     }
@@ -215,9 +215,8 @@ final class PathProbes implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
+    try (device) {
       sockets.close();
-      device.close();
     } catch (IOException e) {
       LOG.debug("the sockets of probes did not close", e);
     } finally {

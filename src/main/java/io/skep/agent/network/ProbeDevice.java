@@ -1,9 +1,16 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.LinkChanges.NewLink;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Neighbour;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.Route;
 import io.skep.protocol.NetworkUpdate.Peer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -23,7 +30,6 @@ final class ProbeDevice implements AutoCloseable {
   /** The size of the parts into which the kernel splits some datagrams, in bytes. */
   private static final int PART = 576;
 
-  private final Shell shell = new Shell();
   private final ProbeNamespace namespace;
   private final Peer self;
   private final Collection<Peer> others;
@@ -48,56 +54,38 @@ final class ProbeDevice implements AutoCloseable {
     return new InetSocketAddress(InetAddress.ofLiteral(address), ProbeSockets.PORT);
   }
 
-  void create(String local, int port, int mtu) throws InterruptedException {
-    String file = namespace.file().toString();
-    List<String> script = new ArrayList<>();
-    script.add(
-        "ip link add %s address %s mtu %d type vxlan id %d dstport %d%s nolearning ttl 64"
-            .formatted(
-                NAME,
-                MeshAddresses.mac(self.number()),
-                mtu,
-                VXLAN,
-                port,
-                local.isEmpty() ? "" : " local " + local));
-    script.add("ip link set %s netns %s || ip link delete %s".formatted(NAME, file, NAME));
-    script.add("nsenter --net=%s ip -batch - <<'END'".formatted(file));
-    script.add("addr add %s/18 dev %s".formatted(MeshAddresses.ipv4(self.number()), NAME));
-    script.add("addr add %s/32 dev %s".formatted(MeshAddresses.ipv4(self.number() + SECOND), NAME));
-    script.add("link set " + NAME + " up");
-    script.add(
-        "route add %s/18 dev %s mtu lock %d".formatted(MeshAddresses.ipv4(SECOND), NAME, PART));
-    for (Peer peer : others) {
-      for (int number : List.of(peer.number(), peer.number() + SECOND)) {
-        script.add(
-            "neigh replace %s lladdr %s dev %s nud permanent"
-                .formatted(MeshAddresses.ipv4(number), MeshAddresses.mac(peer.number()), NAME));
+  void create(String local, int port, int mtu) throws IOException {
+    try (Netlink host = Netlink.open(0, Netlink.ROUTE);
+        Netlink kernel = namespace.netlink()) {
+      NewLink device = new NewLink(NAME, MeshAddresses.mac(self.number()), mtu, namespace.pid());
+      host.change(LinkChanges.addVxlan(device, new Links.Vxlan(VXLAN, port, local), false));
+      int index = Links.index(kernel, NAME);
+      kernel.change(LinkChanges.up(index));
+      kernel.change(LinkChanges.addAddress(index, address(self.number(), "/18")));
+      kernel.change(LinkChanges.addAddress(index, address(self.number() + SECOND, "/32")));
+      kernel.change(
+          Route.of(Route.MAIN, address(SECOND, "/18"), index, "").withMtu(PART).addition());
+      for (Peer peer : others) {
+        String mac = MeshAddresses.mac(peer.number());
+        kernel.change(new Neighbour(Neighbour.Table.VXLAN, index, mac, peer.address()).addition());
+        for (int number : List.of(peer.number(), peer.number() + SECOND)) {
+          String address = MeshAddresses.ipv4(number);
+          kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, address).addition());
+        }
       }
     }
-    script.add("END");
-    script.add("nsenter --net=%s bridge -batch - <<'END'".formatted(file));
-    for (Peer peer : others) {
-      script.add(
-          "fdb replace %s dev %s dst %s self permanent"
-              .formatted(MeshAddresses.mac(peer.number()), NAME, peer.address()));
-    }
-    script.add("END\n");
-    String errors = shell.run(String.join("\n", script)).errors();
-    if (!errors.isEmpty()) {
-      throw new IllegalStateException(errors);
-    }
+  }
+
+  private static Address address(int number, String length) {
+    return Address.of(MeshAddresses.ipv4(number) + length);
   }
 
   /** Deletes it at once; the kernel takes its time to remove a namespace. */
   @Override
-  public void close() {
-    try {
-      shell.run(
-          "nsenter --net=%s ip link delete %s 2>/dev/null\n".formatted(namespace.file(), NAME));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      namespace.close();
+  public void close() throws IOException {
+    try (namespace;
+        Netlink kernel = namespace.netlink()) {
+      kernel.remove(LinkChanges.delete(Links.index(kernel, NAME)));
     }
   }
 }

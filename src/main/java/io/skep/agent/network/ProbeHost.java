@@ -1,6 +1,15 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.LinkChanges.NewLink;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Neighbour;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.Route;
+import io.skep.agent.netlink.RoutingRule;
 import io.skep.agent.network.FirewallProbe.End;
 import io.skep.agent.network.FirewallProbe.Way;
 import java.io.IOException;
@@ -8,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +68,13 @@ final class ProbeHost implements AutoCloseable {
           .replace("MESH", MeshAddresses.DEVICE)
           .replace("MARK", String.valueOf(MeshAddresses.MARK));
 
+  private static final List<KernelSetting> ROUTER =
+      List.of(
+          new KernelSetting(KernelSetting.ipv4("all", "rp_filter"), "0"),
+          new KernelSetting(KernelSetting.ipv4("default", "rp_filter"), "0"),
+          new KernelSetting("/proc/sys/net/ipv4/ip_forward", "1"),
+          new KernelSetting(HostIpv6.parameter("all", "forwarding"), "1"));
+
   /** The routing table for replies to clients behind other nodes. */
   private static final int REPLIES = 100;
 
@@ -70,7 +85,6 @@ final class ProbeHost implements AutoCloseable {
   /** By the host's device; the two containers of an overlay network by their addresses. */
   private final Map<String, ProbeNamespace> behind = new LinkedHashMap<>();
 
-  private final Map<ProbeNamespace, Set<String>> settings = new LinkedHashMap<>();
   private int tries;
 
   private ProbeHost(List<FirewallProbe> probes) throws IOException {
@@ -91,47 +105,38 @@ final class ProbeHost implements AutoCloseable {
 
   private void build() throws IOException, InterruptedException {
     List<String> rules = new ArrayList<>();
-    set(host, "link set lo up");
-    for (FirewallProbe probe : probes) {
-      connect(probe.from(), probe.way() == Way.MESH_ARRIVING ? " table " + REPLIES : "");
-      connect(probe.target(), "");
-      for (End own : List.of(probe.from(), probe.to())) {
-        if (own.isHost()) {
-          set(
-              host,
-              address(own, probe.from().isHost() ? probe.to().device() : probe.from().device()));
+    for (KernelSetting each : ROUTER) {
+      each.writeIn(host.pid());
+    }
+    try (Netlink kernel = host.netlink()) {
+      kernel.change(LinkChanges.up(Links.index(kernel, "lo")));
+      for (FirewallProbe probe : probes) {
+        connect(kernel, probe.from(), probe.way() == Way.MESH_ARRIVING ? REPLIES : Route.MAIN);
+        connect(kernel, probe.target(), Route.MAIN);
+        for (End own : List.of(probe.from(), probe.to())) {
+          if (own.isHost()) {
+            String device = probe.from().isHost() ? probe.to().device() : probe.from().device();
+            address(kernel, device, own.address());
+          }
+        }
+        if (probe.way() == Way.MASQUERADED) {
+          address(kernel, probe.to().device(), OUTER);
+          try (Netlink far = at(probe.to()).netlink()) {
+            Address bare = Address.of(probe.from().address());
+            far.change(new Route(Route.Kind.BLACKHOLE, Route.MAIN, bare, 0, "", 0, 0).addition());
+          }
+        }
+        if (probe.isOfMesh()) {
+          rules.add(translation(probe));
         }
       }
-      if (probe.way() == Way.MASQUERADED) {
-        set(host, "addr replace " + OUTER + " dev " + probe.to().device());
-        set(at(probe.to()), "route add blackhole " + probe.from().address());
-      }
-      if (probe.isOfMesh()) {
-        rules.add(translation(probe));
+      for (boolean ipv6 : probes.stream().map(probe -> probe.to().isIpv6()).distinct().toList()) {
+        kernel.change(RoutingRule.marked(ipv6, 1, MeshAddresses.MARK, -1, REPLIES).addition());
       }
     }
-    StringBuilder script = new StringBuilder();
-    // The last file is missing on a host without IPv6.
-    script.append(
-        in(
-            host,
-            "sh 2>/dev/null",
-            """
-        echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter >/dev/null
-        echo 1 >/proc/sys/net/ipv4/ip_forward
-        echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
-        """));
-    String rule = "rule add fwmark %d table %d".formatted(MeshAddresses.MARK, REPLIES);
-    script.append(in(host, "sh 2>/dev/null", "ip -4 " + rule + "; ip -6 " + rule));
-    settings.forEach(
-        (namespace, lines) ->
-            script.append(in(namespace, "ip -force -batch -", String.join("\n", lines))));
-    script.append(
-        in(
-            host,
-            "nft -f -",
-            TABLE.replace("OVERLAY", overlay()).replace("TRANSLATIONS", String.join("\n", rules))));
-    String errors = shell.run(script.toString()).errors();
+    String table =
+        TABLE.replace("OVERLAY", overlay()).replace("TRANSLATIONS", String.join("\n", rules));
+    String errors = shell.run(in(host, "nft -f -", table)).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
     }
@@ -162,45 +167,46 @@ final class ProbeHost implements AutoCloseable {
   /**
    * Gives an end its namespace and address, and routes between it and the host.
    *
-   * @param table where the host keeps its route, as {@code ip} takes it; empty for the main one
+   * @param table where the host keeps its route
    */
-  private void connect(End end, String table) throws IOException {
+  private void connect(Netlink kernel, End end, int table) throws IOException {
     if (end.isHost()) {
       return;
     }
     boolean bridged = OverlayNames.isOverlay(end.device());
     if (!behind.containsKey(key(end))) {
-      plug(end, bridged);
+      plug(kernel, end, bridged);
     }
-    ProbeNamespace far = at(end);
-    set(far, address(end, FAR));
-    // The two containers of a bridge are each other's next hop.
-    route(far, "default", end, FAR, isFirstInBridge(end) ? FAR_MAC : NEAR_MAC);
+    try (Netlink far = at(end).netlink()) {
+      far.change(LinkChanges.up(Links.index(far, FAR)));
+      address(far, FAR, end.address());
+      // The two containers of a bridge are each other's next hop.
+      String mac = isFirstInBridge(end) ? FAR_MAC : NEAR_MAC;
+      route(far, Route.MAIN, Address.any(end.isIpv6()), FAR, mac);
+    }
     if (!bridged) {
-      route(host, end.address() + table, end, end.device(), FAR_MAC);
+      route(kernel, table, Address.of(end.address()), end.device(), FAR_MAC);
     }
   }
 
-  private void plug(End end, boolean bridged) throws IOException {
+  private void plug(Netlink kernel, End end, boolean bridged) throws IOException {
     ProbeNamespace far = new ProbeNamespace();
     behind.put(key(end), far);
     String near = bridged ? "veth" + behind.size() : end.device();
-    set(
-        host,
-        "link add name %s%s type veth peer name %s address %s netns %s"
-            .formatted(
-                near,
-                bridged ? "" : " address " + NEAR_MAC,
-                FAR,
-                isFirstInBridge(end) ? NEAR_MAC : FAR_MAC,
-                far.file()));
+    kernel.change(
+        LinkChanges.addVeth(
+            new NewLink(near, bridged ? "" : NEAR_MAC, 0, 0),
+            new NewLink(FAR, isFirstInBridge(end) ? NEAR_MAC : FAR_MAC, 0, far.pid())));
+    int index = Links.index(kernel, near);
     if (bridged) {
-      set(host, "link add name " + end.device() + " type bridge");
-      set(host, "link set dev " + end.device() + " up");
-      set(host, "link set dev " + near + " master " + end.device());
+      if (Links.read(kernel).named(end.device()).isEmpty()) {
+        kernel.change(LinkChanges.add(new NewLink(end.device()), "bridge"));
+      }
+      int bridge = Links.index(kernel, end.device());
+      kernel.change(LinkChanges.up(bridge));
+      kernel.change(LinkChanges.master(index, bridge));
     }
-    set(host, "link set dev " + near + " up");
-    set(far, "link set dev " + FAR + " up");
+    kernel.change(LinkChanges.up(index));
   }
 
   private boolean isFirstInBridge(End end) {
@@ -208,22 +214,16 @@ final class ProbeHost implements AutoCloseable {
         .anyMatch(probe -> probe.way() == Way.OVERLAY && probe.from().equals(end));
   }
 
-  private void route(ProbeNamespace namespace, String to, End like, String device, String mac) {
-    String next = like.isIpv6() ? NEXT6 : NEXT;
-    set(namespace, "neigh replace %s lladdr %s dev %s nud permanent".formatted(next, mac, device));
-    set(
-        namespace,
-        "route replace %s via %s dev %s%s"
-            .formatted(to, next, device, like.isIpv6() ? "" : " onlink"));
+  private static void route(Netlink kernel, int table, Address to, String device, String mac)
+      throws IOException {
+    int index = Links.index(kernel, device);
+    String next = to.isIpv6() ? NEXT6 : NEXT;
+    kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, next).addition());
+    kernel.change(Route.of(table, to, index, next).addition());
   }
 
-  private static String address(End end, String device) {
-    return "addr replace %s dev %s%s"
-        .formatted(end.address(), device, end.isIpv6() ? " nodad" : "");
-  }
-
-  private void set(ProbeNamespace namespace, String line) {
-    settings.computeIfAbsent(namespace, key -> new LinkedHashSet<>()).add(line);
+  private static void address(Netlink kernel, String device, String address) throws IOException {
+    kernel.change(LinkChanges.addAddress(Links.index(kernel, device), Address.of(address)));
   }
 
   private static String key(End end) {
@@ -237,8 +237,8 @@ final class ProbeHost implements AutoCloseable {
   private static String in(ProbeNamespace namespace, String command, String input) {
     // Rules have comments, in which any fixed word could stand on a line of its own.
     String end = UUID.randomUUID().toString();
-    return "nsenter --net=%s %s <<'%s'\n%s\n%s\n"
-        .formatted(namespace.file(), command, end, input, end);
+    return "nsenter --net=/proc/%d/ns/net %s <<'%s'\n%s\n%s\n"
+        .formatted(namespace.pid(), command, end, input, end);
   }
 
   /** Loads a firewall; returns why that failed, or nothing. */

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Netlink;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.FunctionDescriptor;
@@ -24,12 +25,12 @@ final class ProbeNamespace implements AutoCloseable {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("network-probes").factory());
-  private final Path file;
+  private final long pid;
 
   /** Makes an empty namespace; throws if this process may not do that. */
   ProbeNamespace() throws IOException {
     try {
-      file = inside(ProbeNamespace::enter);
+      pid = inside(ProbeNamespace::enter);
     } catch (IOException e) {
       thread.shutdown();
       throw e;
@@ -67,8 +68,8 @@ final class ProbeNamespace implements AutoCloseable {
     }
   }
 
-  /** Moves the current thread into a new network namespace, and returns the file of that. */
-  private static Path enter() throws IOException {
+  /** Moves the current thread into a new network namespace, and returns its id. */
+  private static long enter() throws IOException {
     int failed;
     try {
       failed = unshare();
@@ -78,8 +79,8 @@ final class ProbeNamespace implements AutoCloseable {
     if (failed != 0) {
       throw new IOException("the kernel refused it");
     }
-    Path own = Files.readSymbolicLink(Path.of("/proc/thread-self"));
-    return Path.of("/proc").resolve(own).resolve("ns/net");
+    return Long.parseLong(
+        Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString());
   }
 
   @SuppressWarnings("restricted")
@@ -93,9 +94,13 @@ final class ProbeNamespace implements AutoCloseable {
             .invokeExact(CLONE_NEWNET);
   }
 
-  /** The file that stands for it, as long as it is open. */
-  Path file() {
-    return file;
+  /** A thread in it, as long as it is open. The kernel takes that like a process. */
+  long pid() {
+    return pid;
+  }
+
+  Netlink netlink() throws IOException {
+    return inside(() -> Netlink.open(0, Netlink.ROUTE));
   }
 
   @Override

@@ -12,8 +12,7 @@ import java.util.Optional;
 
 /** Checks whether this process can change the kernel's network settings. */
 public final class Requirements {
-  private static final List<String> TOOLS =
-      List.of("ip", "bridge", "nft", "iptables", "nsenter", "unshare");
+  private static final List<String> TOOLS = List.of("nft", "iptables", "nsenter", "unshare");
 
   private static final Map<String, Integer> CAPABILITIES =
       Map.of(

@@ -3,7 +3,9 @@ package io.skep.agent.network;
 import static io.skep.model.CLibrary.function;
 
 import io.skep.agent.engine.HostIpv6;
-import io.skep.agent.network.Links.Link;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

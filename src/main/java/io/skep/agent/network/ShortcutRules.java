@@ -1,7 +1,8 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.Links.Link;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayNetwork;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Links;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;

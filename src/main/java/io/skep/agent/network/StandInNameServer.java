@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Links;
 import io.skep.agent.network.NameServer.Knowledge;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -55,7 +55,7 @@ final class StandInRules {
       if (each.getValue().equals(old.get(place))) {
         continue;
       }
-      String script = place.in("nft -f - <<'END'") + "\n" + each.getValue().whole() + "END\n";
+      String script = place.write(each.getValue().whole()) + "\n";
       if (place.pid() == 0) {
         String errors = new Shell().run(script).errors();
         if (!errors.isEmpty()) {

@@ -1,5 +1,8 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkAttributes;
+import io.skep.agent.netlink.NetlinkRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

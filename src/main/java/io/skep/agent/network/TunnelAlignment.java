@@ -1,30 +1,27 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.LinkChanges.NewLink;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkRequest;
 import io.skep.agent.network.Tunnel.Remote;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Compares the kernel's WireGuard device with the wanted tunnel. */
 final class TunnelAlignment {
-  /** Reads the device: {@code wg} prints itself first and its peers after it, then its address. */
-  static final String READ =
-      "[ ! -e /proc/sys/net/ipv4/conf/DEVICE ] || { wg show DEVICE dump; ip -o -4 addr show dev DEVICE up; }"
-          .replace("DEVICE", Tunnel.DEVICE);
-
   private static final int MTU = 1500 - Tunnel.OVERHEAD;
 
   private final Tunnel wanted;
   private final TunnelKeys keys;
   private final List<Correction> corrections = new ArrayList<>();
-
-  /**
-   * A difference, and how to remove it.
-   *
-   * @param what for people
-   */
-  record Correction(String what, String command) {}
 
   private TunnelAlignment(Tunnel wanted, TunnelKeys keys) {
     this.wanted = wanted;
@@ -32,19 +29,56 @@ final class TunnelAlignment {
   }
 
   /**
-   * Returns what to change.
+   * Creates, corrects or removes the device.
    *
-   * @param is the output of {@link #READ}
    * @param before the tunnel as it was wanted the last time
+   */
+  static void align(Netlink kernel, Repairs repairs, Tunnel wanted, Tunnel before, TunnelKeys keys)
+      throws IOException, InterruptedException {
+    Link there = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
+    if (wanted.equals(Tunnel.NONE)) {
+      if (there != null) {
+        NetlinkRequest deletion = LinkChanges.delete(there.index());
+        repairs.differs(Tunnel.DEVICE + " is not needed", () -> kernel.remove(deletion));
+      }
+      return;
+    }
+    Shell shell = new Shell();
+    if (there == null) {
+      repairs.differs(Tunnel.DEVICE + " is missing");
+      if (!addToKernel(kernel)) {
+        // Unlike the kernel's module, wireguard-go is a process, which must outlive this one.
+        var _ = shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
+      }
+      there = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
+    }
+    if (there == null) {
+      repairs.failed("neither the kernel nor wireguard-go makes the device " + Tunnel.DEVICE);
+      return;
+    }
+    List<String> is = shell.run("wg show " + Tunnel.DEVICE + " dump").text().lines().toList();
+    repairs.run(corrections(is, wanted, before, keys));
+    DeviceAlignment.common(
+        kernel, repairs, there, MTU, Set.of(Address.of(wanted.address() + "/18")));
+  }
+
+  /** Makes the device, and returns whether the kernel has WireGuard. */
+  static boolean addToKernel(Netlink kernel) {
+    try {
+      kernel.change(LinkChanges.add(new NewLink(Tunnel.DEVICE), "wireguard"));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns what to change of the keys and peers.
+   *
+   * @param is the lines of {@code wg show dump}: the device first, and its peers after it
    */
   static List<Correction> corrections(
       List<String> is, Tunnel wanted, Tunnel before, TunnelKeys keys) {
-    if (wanted.equals(Tunnel.NONE)) {
-      return is.isEmpty()
-          ? List.of()
-          : List.of(
-              new Correction(Tunnel.DEVICE + " is not needed", "ip link delete " + Tunnel.DEVICE));
-    }
     TunnelAlignment alignment = new TunnelAlignment(wanted, keys);
     alignment.device(is);
     alignment.remotes(is, before);
@@ -52,24 +86,12 @@ final class TunnelAlignment {
   }
 
   private void device(List<String> is) {
-    if (is.isEmpty()) {
-      // Unlike the kernel's module, wireguard-go is a process, which must outlive this one.
-      correct(
-          "is missing",
-          "ip link add DEVICE type wireguard 2>/dev/null || setsid wireguard-go DEVICE >/dev/null 2>&1");
-    }
     String own = is.isEmpty() ? "" : is.getFirst();
     if (!own.contains(keys.open() + "\t" + wanted.port() + "\t")) {
       correct(
           "has another key or port",
           "wg set DEVICE listen-port %d private-key /dev/stdin <<'END'\n%s\nEND"
               .formatted(wanted.port(), keys.secret()));
-    }
-    String address = wanted.address() + "/18";
-    if (is.stream().noneMatch(line -> line.contains(" " + address + " "))) {
-      correct(
-          "is down or has no address",
-          "ip addr replace %s dev DEVICE && ip link set DEVICE mtu %d up".formatted(address, MTU));
     }
   }
 

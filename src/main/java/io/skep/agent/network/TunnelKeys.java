@@ -1,5 +1,11 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Netlink;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -15,14 +21,7 @@ record TunnelKeys(String secret, String open, String missing) {
   private static final String FIND =
       """
       key=$(wg show DEVICE private-key 2>/dev/null)
-      if [ -z "$key" ]; then
-        if ip link add DEVICE type wireguard 2>/dev/null; then
-          ip link delete DEVICE
-        elif ! command -v wireguard-go >/dev/null || [ ! -c /dev/net/tun ]; then
-          exit 0
-        fi
-        key=$(wg genkey)
-      fi
+      [ -n "$key" ] && [ "$key" != '(none)' ] || key=$(wg genkey)
       echo "$key"
       echo "$key" | wg pubkey
       """
@@ -34,14 +33,30 @@ record TunnelKeys(String secret, String open, String missing) {
       return without("this node lacks the program wg (Debian: wireguard-tools)");
     }
     try {
-      List<String> keys = new Shell().run(FIND).text().lines().toList();
+      List<String> keys =
+          canMakeDevice() ? new Shell().run(FIND).text().lines().toList() : List.of();
       return keys.size() == 2
           ? new TunnelKeys(keys.getFirst(), keys.getLast(), "")
           : without("this node lacks WireGuard in its kernel, or wireguard-go and /dev/net/tun");
+    } catch (IOException e) {
+      return without("this node cannot look for WireGuard: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return without("this node is being stopped");
     }
+  }
+
+  private static boolean canMakeDevice() throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      if (Links.read(kernel).named(Tunnel.DEVICE).isPresent()) {
+        return true;
+      }
+      if (TunnelAlignment.addToKernel(kernel)) {
+        kernel.remove(LinkChanges.delete(Links.index(kernel, Tunnel.DEVICE)));
+        return true;
+      }
+    }
+    return Requirements.isInstalled("wireguard-go") && Files.exists(Path.of("/dev/net/tun"));
   }
 
   private static TunnelKeys without(String missing) {

@@ -1,7 +1,10 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Neighbour;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,7 +16,7 @@ import java.util.Set;
  * @param mtu the size of the largest packet, in bytes
  * @param master the bridge that it is part of; empty for none
  * @param mac its own hardware address; empty for any
- * @param addresses its own IP addresses, with prefix lengths
+ * @param addresses its own IP addresses
  * @param remotes the address of the node behind which each hardware address is found
  * @param neighbours the hardware address of each IP address
  */
@@ -24,38 +27,22 @@ record VxlanDevice(
     int mtu,
     String master,
     String mac,
-    Set<String> addresses,
+    Set<Address> addresses,
     Map<String, String> remotes,
     Map<String, String> neighbours) {
   /** Marks the devices that belong to Skep. */
   static final String ALIAS = "io.skep";
 
-  /**
-   * Hosts track the packets between nodes as connections, one for each source port. These 64 spread
-   * the load over queues and links, and spare a new entry for each connection of a container.
-   */
-  private static final String SOURCE_PORTS = "49152 49216";
+  static boolean isOurs(Link device) {
+    return device.vxlan() != null && device.alias().equals(ALIAS);
+  }
 
-  /** The commands that create the device, without its tables. */
-  List<String> creation(int port) {
-    boolean bridged = !master.isEmpty();
-    String add =
-        "ip link add %s%s mtu %d type vxlan id %d dstport %d srcport %s%s nolearning%s ttl 64"
-            .formatted(
-                name,
-                mac.isEmpty() ? "" : " address " + mac,
-                mtu,
-                id,
-                port,
-                SOURCE_PORTS,
-                local.isEmpty() ? "" : " local " + local,
-                bridged ? " proxy" : "");
-    // Marked at once: if its bridge has just gone, the next step fails, and it must be found again.
-    String mark = "ip link set " + name + " alias " + ALIAS;
-    String up = "ip link set " + name + (bridged ? " master " + master : "") + " up";
-    return bridged
-        ? List.of(add, mark, up, "bridge link set dev " + name + " learning off")
-        : List.of(add, mark, up);
+  boolean hasIpv6() {
+    return addresses.stream().anyMatch(Address::isIpv6);
+  }
+
+  Links.Vxlan vxlan(int port) {
+    return new Links.Vxlan(id, port, local);
   }
 
   /** Whether only the entries of its tables differ from those of another one. */
@@ -77,23 +64,19 @@ record VxlanDevice(
         Ruleset.without(remotes, other.remotes), Ruleset.without(neighbours, other.neighbours));
   }
 
-  /** The entries of its forwarding tables: its own, with the remote node, and the bridge's. */
-  Set<String> forwarding() {
-    Set<String> entries = new HashSet<>();
+  /** The entries of its own tables, and those that lead its bridge to it. */
+  Set<Neighbour> entries(int index) {
+    Set<Neighbour> entries = new HashSet<>();
     remotes.forEach(
         (each, node) -> {
-          entries.add(each + " dst " + node);
+          entries.add(new Neighbour(Neighbour.Table.VXLAN, index, each, node));
           if (!master.isEmpty()) {
-            entries.add(each);
+            entries.add(new Neighbour(Neighbour.Table.BRIDGE, index, each, ""));
           }
         });
-    return entries;
-  }
-
-  /** Its entries in the table of neighbours. */
-  Set<String> neighbourEntries() {
-    Set<String> entries = new HashSet<>();
-    neighbours.forEach((address, each) -> entries.add(address + " lladdr " + each));
+    neighbours.forEach(
+        (address, each) ->
+            entries.add(new Neighbour(Neighbour.Table.ADDRESSES, index, each, address)));
     return entries;
   }
 }

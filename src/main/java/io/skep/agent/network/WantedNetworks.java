@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
  * @param tunnel the encrypted way to other nodes
  * @param devices the VXLAN devices
  * @param tables the tables of nftables
- * @param corrections commands to run once in each container
+ * @param interfaces what to set once in each container, by its first process
  * @param mesh whether the node takes part in the routing mesh
  * @param names the addresses of the host at which containers ask for names
  * @param bridged the first process of each container in a bridge of the routing mesh
@@ -32,7 +33,7 @@ record WantedNetworks(
     Tunnel tunnel,
     List<VxlanDevice> devices,
     Map<TablePlace, Ruleset> tables,
-    Map<TablePlace, String> corrections,
+    Map<Long, ContainerInterfaces> interfaces,
     boolean mesh,
     Set<String> names,
     Gateways gateways,
@@ -93,7 +94,7 @@ record WantedNetworks(
     if (!gateways.networks().isEmpty()) {
       tables.put(new TablePlace(gateways.pid(), VirtualIps.TABLE), virtualIps.ofGateways(gateways));
     }
-    Map<TablePlace, String> corrections = new HashMap<>();
+    Map<Long, ContainerInterfaces> interfaces = new HashMap<>();
     Set<Long> bridged = new HashSet<>();
     Map<String, Set<String>> addresses = new HashMap<>();
     for (NetworkedContainer container : containers) {
@@ -109,10 +110,7 @@ record WantedNetworks(
       if (!joined.isEmpty() || !rules.isEmpty()) {
         tables.put(place, virtualIps.ofContainer(joined, rules));
       }
-      String commands = ContainerInterfaces.corrections(container, state, layout.host());
-      if (!commands.isEmpty()) {
-        corrections.put(place, commands);
-      }
+      interfaces.put(container.pid(), ContainerInterfaces.of(container, state, layout.host()));
     }
     boolean encrypted =
         (published && meshEncrypted) || networks.stream().anyMatch(OverlayNetwork::isEncrypted);
@@ -124,12 +122,17 @@ record WantedNetworks(
         tunnel,
         devices,
         tables,
-        corrections,
+        interfaces,
         mesh,
         layout.hostNameServers(),
         gateways,
         bridged,
         addresses);
+  }
+
+  /** The device of the routing mesh, if the node takes part in it. */
+  Optional<VxlanDevice> meshDevice() {
+    return devices.stream().filter(each -> each.name().equals(MeshAddresses.DEVICE)).findFirst();
   }
 
   /** Whether others differ only in the content of tables, and in which containers there are. */

@@ -1,18 +1,19 @@
 package io.skep.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Route;
 import io.skep.model.spec.node.HostRoute;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,7 @@ public final class HostRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(HostRoutes.class);
 
   /** A router may have the million routes of the internet. */
-  private static final int MOST_LINES = 20_000;
+  private static final int MOST_ROUTES = 20_000;
 
   /** The main table of IPv4, which is cheap to read. */
   private static final Path MAIN_TABLE = Path.of("/proc/net/route");
@@ -40,31 +41,25 @@ public final class HostRoutes {
    */
   public synchronized List<HostRoute> read(Supplier<JsonNode> networks) {
     // The engine is asked last, so that it lists a bridge whose route has just appeared.
-    List<HostRoute> present = new ArrayList<>(RouteTable.ofHost(allTables()));
+    List<HostRoute> present = new ArrayList<>(ofHost());
     present.addAll(RouteTable.ofEngine(networks.get()));
     return steady.report(present, Duration.ofNanos(System.nanoTime() - began));
   }
 
   /** Returns all that the host is known to reach at this moment: its routes and its peers. */
   public static List<HostRoute> reached() {
-    List<HostRoute> all = new ArrayList<>(RouteTable.ofHost(allTables()));
+    List<HostRoute> all = new ArrayList<>(ofHost());
     all.addAll(HostPeers.read());
     return all;
   }
 
   /** A VPN often has a table of its own. */
-  private static List<String> allTables() {
+  private static List<HostRoute> ofHost() {
     try {
-      Process ip =
-          new ProcessBuilder("ip", "-o", "route", "show", "table", "all")
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try (BufferedReader lines = ip.inputReader(StandardCharsets.UTF_8)) {
-        return lines.lines().limit(MOST_LINES).toList();
-      } finally {
-        ip.destroy();
-      }
-    } catch (IOException | UncheckedIOException e) {
+      Map<Integer, String> devices = new HashMap<>();
+      Links.read(0).byName().forEach((name, link) -> devices.put(link.index(), name));
+      return RouteTable.ofHost(Route.first(MOST_ROUTES), devices);
+    } catch (IOException e) {
       LOG.debug("cannot list the routes of this host", e);
       return List.of();
     }

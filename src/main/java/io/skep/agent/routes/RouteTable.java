@@ -2,11 +2,12 @@ package io.skep.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Route;
 import io.skep.model.Prefix;
 import io.skep.model.spec.node.HostRoute;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -51,17 +52,20 @@ final class RouteTable {
   /**
    * Returns the subnets that the host routes, and its own IPv4 addresses that are in none of them.
    *
-   * @param lines of {@code ip -o route show table all}
+   * @param devices their names by index
    */
-  static List<HostRoute> ofHost(List<String> lines) {
+  static List<HostRoute> ofHost(List<Route> all, Map<Integer, String> devices) {
     List<HostRoute> routes = new ArrayList<>();
     List<HostRoute> own = new ArrayList<>();
-    for (String line : lines) {
-      List<String> words = List.of(line.strip().split("\\s+"));
-      if (!words.getFirst().equals("local")) {
-        route(words).ifPresent(routes::add);
-      } else if (words.size() > 1) {
-        route(words.subList(1, words.size())).ifPresent(own::add);
+    for (Route each : all) {
+      String device = devices.getOrDefault(each.device(), "");
+      HostRoute route =
+          new HostRoute(each.to().toString(), device, each.kind() != Route.Kind.ORDINARY);
+      if (each.kind() != Route.Kind.BLACKHOLE
+          && !device.isEmpty()
+          && !OWN_DEVICE.matcher(device).matches()
+          && matters(route)) {
+        (each.kind() == Route.Kind.LOCAL ? own : routes).add(route);
       }
     }
     List<Prefix> links = routes.stream().filter(HostRoute::onLink).map(RouteTable::prefix).toList();
@@ -69,21 +73,6 @@ final class RouteTable {
     own.removeIf(each -> links.stream().anyMatch(link -> link.contains(prefix(each))));
     routes.addAll(own);
     return routes;
-  }
-
-  /** Empty for a line that begins with a word, such as "default" or "blackhole". */
-  private static Optional<HostRoute> route(List<String> words) {
-    String to = words.getFirst();
-    String subnet = to.contains("/") ? to : to + (to.contains(":") ? "/128" : "/32");
-    String device = after("dev", words);
-    return Optional.of(new HostRoute(subnet, device, after("proto", words).equals("kernel")))
-        .filter(route -> !device.isEmpty() && !OWN_DEVICE.matcher(device).matches())
-        .filter(RouteTable::matters);
-  }
-
-  private static String after(String word, List<String> words) {
-    int next = words.indexOf(word) + 1;
-    return next > 0 && next < words.size() ? words.get(next) : "";
   }
 
   private static boolean matters(HostRoute route) {

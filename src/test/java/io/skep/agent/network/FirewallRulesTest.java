@@ -7,7 +7,6 @@ import io.skep.agent.network.FirewallProbe.Way;
 import io.skep.agent.network.HostDevices.Device;
 import io.skep.protocol.AgentQuestion.Sender;
 import io.skep.protocol.HostReport.Blocked;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,20 +83,6 @@ final class FirewallRulesTest {
                 "@ inet firewalld\ntable inet firewalld {\n}\n@ ip6tables-legacy\n*filter\n:ufw6-user-input - [0:0]\nCOMMIT\n"))
         .extracting(Firewall::kind)
         .containsExactly(Kind.FIREWALLD, Kind.UFW);
-  }
-
-  @Test
-  void devicesAreReadWithTheirGlobalAddresses() throws IOException {
-    String printed =
-        """
-        [{"ifname":"ens3","flags":["UP","LOWER_UP"],"addr_info":[
-          {"local":"10.9.0.1","prefixlen":24,"scope":"global"},
-          {"local":"fe80::1","prefixlen":64,"scope":"link"}]}]
-        [{"dst":"default","dev":"ens3"}]
-        """;
-    assertThat(HostDevices.parse(printed))
-        .isEqualTo(
-            new HostDevices(List.of(new Device("ens3", true, List.of("10.9.0.1/24"))), "ens3"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Links;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;

@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.netlink.Links;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate;
@@ -162,6 +163,11 @@ final class KernelSettingsTest {
             "ip link del vx4096",
             "ip link set vx4096 down",
             "ip neigh flush dev vx4096 nud permanent",
+            "bridge fdb del 02:42:0a:00:01:0b dev vx4096 self",
+            "bridge fdb del 02:42:0a:00:01:0b dev vx4096 master",
+            "bridge fdb replace 02:42:0a:00:01:0b dev vx4096 dst 192.0.2.99 self",
+            "ip link set vx4096 mtu 1300",
+            "ip addr flush dev vxm",
             "ip rule del pref 100",
             "ip route flush table 530002",
             "iptables -F; ip6tables -F",

@@ -1,13 +1,14 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The routing mesh of one node, in a namespace whose firewall is like that of an engine. */
 final class MeshNode implements AutoCloseable {
@@ -16,7 +17,8 @@ final class MeshNode implements AutoCloseable {
   final Map<String, NetworkedContainer> containers = new HashMap<>();
 
   private final String id;
-  private Ruleset written = Ruleset.NONE;
+  private KernelSettings settings = new KernelSettings();
+  private @Nullable WantedNetworks before;
 
   MeshNode(String id) throws Exception {
     this.id = id;
@@ -33,40 +35,41 @@ final class MeshNode implements AutoCloseable {
 
   /** Brings the kernel in line with a swarm, and returns the differences that there were. */
   List<String> align(NetworkState state) throws Exception {
-    Alignment alignment =
-        host.call(
-            () -> {
-              ports.hold(Mesh.ports(state));
-              Mesh mesh =
-                  new Mesh(new Endpoints(state), state.nodes().get(id), containers, ports::has);
-              String reading = KernelReading.script(EnumSet.allOf(Section.class), List.of());
-              Alignment all =
-                  new Alignment(KernelReading.parse(new Shell().run(reading).text()), 4789);
-              all.devices(List.of(mesh.device(state.nodes().get(id).address())));
-              all.settings(KernelSetting.MESH);
-              all.ownPorts();
-              all.replyRoutes(true);
-              all.passage();
-              Ruleset table = mesh.table(NodeLayout.NONE, 4789);
-              String commands = table.changesFrom(written);
-              if (!commands.isEmpty()) {
-                all.table(new TablePlace(0, Mesh.TABLE), commands, "table");
-              }
-              written = table;
-              return all;
-            });
-    host.run(alignment.script());
-    return alignment.differences();
+    return host.call(
+        () -> {
+          ports.hold(Mesh.ports(state));
+          Peer self = state.nodes().get(id);
+          Mesh mesh = new Mesh(new Endpoints(state), self, containers, ports::has);
+          return write(
+              new WantedNetworks(
+                  Tunnel.NONE,
+                  List.of(mesh.device(self.address())),
+                  Map.of(new TablePlace(0, Mesh.TABLE), mesh.table(NodeLayout.NONE, 4789)),
+                  Map.of(),
+                  true,
+                  Set.of(),
+                  Gateways.NONE,
+                  Set.of(),
+                  Map.of()));
+        });
+  }
+
+  private List<String> write(WantedNetworks wanted) throws Exception {
+    List<String> differences =
+        settings.align(wanted, before, new TunnelKeys("", "", "none"), 4789, true);
+    before = wanted;
+    return differences;
   }
 
   /** Forgets what was written, as a new daemon does not know it. */
   void restart() {
-    written = Ruleset.NONE;
+    settings = new KernelSettings();
+    before = null;
   }
 
   void leave() throws Exception {
     ports.close();
-    host.run("ip link del vxm\n" + host.call(Removal::mesh));
+    host.call(() -> write(WantedNetworks.NONE));
   }
 
   @Override

@@ -271,8 +271,9 @@ final class MeshPacketsTest {
     NetworkState state = MeshSwarm.publishing(List.of(port("tcp", 8080, 80)), Map.of());
     align(state);
     b.host.run(
-        ReplyRoutes.removal("-4")
-            + """
+        """
+            while ip rule del pref 99 2>/dev/null; do :; done
+            while ip rule del pref 100 2>/dev/null; do :; done
             ip neigh add 169.254.127.254 lladdr 02:00:00:00:00:01 dev vxm nud permanent
             ip rule add pref 100 fwmark 0x10000/0x10000 lookup 10000
             ip route add default via 169.254.127.254 dev vxm table 10000
@@ -283,7 +284,7 @@ final class MeshPacketsTest {
             }
             END
             """
-                .formatted(MeshAddresses.mac(700)));
+            .formatted(MeshAddresses.mac(700)));
     try (ServerSocket server = task.call(() -> new ServerSocket(80));
         Socket caller = connect(client, A, 8080);
         Socket accepted = server.accept()) {

@@ -4,7 +4,6 @@ import static io.skep.agent.network.MeshSwarm.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.TunnelAlignment.Correction;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.network.TunnelAlignment.Correction;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,10 +21,7 @@ final class TunnelAlignmentTest {
   }
 
   private static List<String> reading(String... peers) {
-    return List.of(
-        "own-secret\town\t4790\toff\n%s7: skepwg    inet 169.254.128.1/18 scope global skepwg"
-            .formatted(String.join("", peers))
-            .split("\n"));
+    return ("own-secret\town\t4790\toff\n" + String.join("", peers)).lines().toList();
   }
 
   private static String connected(String key, String endpoint, String inside) {
@@ -70,13 +66,6 @@ final class TunnelAlignmentTest {
   @Test
   void nodesThatCannotEncryptAreLeftOut() {
     assertThat(with(SELF, OTHER, peer(3, "192.0.2.3", "")).remotes()).containsOnlyKeys("other");
-  }
-
-  @Test
-  void theDeviceGoesWithTheLastEncryptedNetwork() {
-    assertThat(commands(reading(), Tunnel.NONE, with(OTHER)))
-        .containsExactly("ip link delete skepwg");
-    assertThat(commands(List.of(), Tunnel.NONE, with(OTHER))).isEmpty();
   }
 
   @Test

@@ -3,11 +3,14 @@ package io.skep.agent.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Route;
 import io.skep.agent.routes.BridgeSubnet.Choice;
 import io.skep.model.spec.node.HostRoute;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +18,15 @@ import org.junit.jupiter.api.Test;
 final class BridgeSubnetTest {
   private static Optional<Choice> choose(String pools, String earlier, String... host)
       throws IOException {
-    List<HostRoute> used = new ArrayList<>(RouteTable.ofHost(List.of(host)));
+    List<Route> routes = new ArrayList<>();
+    for (String line : host) {
+      if (line.contains(" dev ")) {
+        Route.Kind kind = line.contains("kernel") ? Route.Kind.CONNECTED : Route.Kind.ORDINARY;
+        Address to = Address.of(line.split(" ")[0].replace("default", "0.0.0.0/0"));
+        routes.add(new Route(kind, Route.MAIN, to, 1, "", 0, 0));
+      }
+    }
+    List<HostRoute> used = new ArrayList<>(RouteTable.ofHost(routes, Map.of(1, "eth0")));
     used.addAll(HostPeers.of(List.of(host)));
     used.add(HostRoute.inEngine("172.17.0.0/16"));
     return BridgeSubnet.choose(new ObjectMapper().readTree(pools), used, earlier);

@@ -1,13 +1,21 @@
 package io.skep.agent.routes;
 
+import static io.skep.agent.netlink.Route.Kind.BLACKHOLE;
+import static io.skep.agent.netlink.Route.Kind.CONNECTED;
+import static io.skep.agent.netlink.Route.Kind.LOCAL;
+import static io.skep.agent.netlink.Route.Kind.ORDINARY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Route;
 import io.skep.model.spec.node.HostRoute;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,37 +24,42 @@ final class HostRoutesTest {
   private static final HostRoute LAN = new HostRoute("10.0.1.0/24", "eth0", true);
   private static final HostRoute BRIDGE = HostRoute.inEngine("172.18.0.0/16");
 
+  private static final List<String> DEVICES =
+      List.of("lo", "eth0", "wg0", "tun0", "ov4097", "vxm", "docker_gwbridge");
+
   private final SteadyRoutes steady = new SteadyRoutes();
+
+  private static Route route(Route.Kind kind, String to, String device) {
+    return new Route(kind, Route.MAIN, Address.of(to), DEVICES.indexOf(device), "", 0, 0);
+  }
 
   @Test
   void theHostsSubnetsAreFoundInAllTables() {
-    String table =
-        """
-        10.8.0.0/16 dev wg0 table 51820 scope link
-        default via 10.0.1.1 dev eth0 proto dhcp metric 100
-        0.0.0.0/1 via 10.9.0.1 dev tun0
-        128.0.0.0/1 via 10.9.0.1 dev tun0
-        10.0.1.0/24 dev eth0 proto kernel scope link src 10.0.1.11
-        10.0.2.0/24 dev ov4097 proto kernel scope link src 10.0.2.1 linkdown
-        10.0.3.7 via 10.0.1.1 dev eth0
-        10.4.0.0/14 proto bgp \\\tnexthop via 10.0.1.2 dev eth0 weight 1
-        blackhole 10.5.0.0/16 proto bird
-        169.254.64.0/18 dev vxm proto kernel scope link src 169.254.64.1
-        local 10.0.1.11 dev eth0 table local proto kernel scope host src 10.0.1.11
-        local 10.0.9.9 dev lo table local proto kernel scope host src 10.0.9.9
-        local 127.0.0.0/8 dev lo table local proto kernel scope host src 127.0.0.1
-        broadcast 10.0.1.255 dev eth0 table local proto kernel scope link src 10.0.1.11
-        2000::/3 dev tun0 metric 1024 pref medium
-        2001:db8:1::/64 dev eth0 proto ra metric 100 expires 86383sec pref medium
-        fd53:6b65:7002::/64 dev docker_gwbridge proto kernel metric 256 pref medium
-        fe80::/64 dev eth0 proto kernel metric 256 pref medium
-        local 2001:db8:1::5 dev eth0 table local proto kernel metric 0 pref medium
-        multicast ff00::/8 dev eth0 table local proto kernel metric 256 pref medium
-        local
+    List<Route> table =
+        List.of(
+            route(ORDINARY, "10.8.0.0/16", "wg0"),
+            route(ORDINARY, "0.0.0.0/0", "eth0"),
+            route(ORDINARY, "0.0.0.0/1", "tun0"),
+            route(ORDINARY, "128.0.0.0/1", "tun0"),
+            route(CONNECTED, "10.0.1.0/24", "eth0"),
+            route(CONNECTED, "10.0.2.0/24", "ov4097"),
+            route(ORDINARY, "10.0.3.7", "eth0"),
+            route(ORDINARY, "10.4.0.0/14", "eth0"),
+            route(BLACKHOLE, "10.5.0.0/16", "lo"),
+            route(CONNECTED, "169.254.64.0/18", "vxm"),
+            route(LOCAL, "10.0.1.11", "eth0"),
+            route(LOCAL, "10.0.9.9", "lo"),
+            route(LOCAL, "127.0.0.0/8", "lo"),
+            route(ORDINARY, "2000::/3", "tun0"),
+            route(ORDINARY, "2001:db8:1::/64", "eth0"),
+            route(CONNECTED, "fd53:6b65:7002::/64", "docker_gwbridge"),
+            route(CONNECTED, "fe80::/64", "eth0"),
+            route(LOCAL, "2001:db8:1::5", "eth0"),
+            route(ORDINARY, "10.6.0.0/16", "gone"));
+    Map<Integer, String> devices = new HashMap<>();
+    DEVICES.forEach(name -> devices.put(DEVICES.indexOf(name), name));
 
-        10.6.0.0/33 dev
-        """;
-    assertThat(RouteTable.ofHost(table.lines().toList()))
+    assertThat(RouteTable.ofHost(table, devices))
         .containsExactly(
             new HostRoute("10.8.0.0/16", "wg0", false),
             LAN,

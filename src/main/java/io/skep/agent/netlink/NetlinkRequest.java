@@ -1,17 +1,25 @@
-package io.skep.agent.network;
+package io.skep.agent.netlink;
 
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /** Builds one or more messages for {@link Netlink}. */
-final class NetlinkRequest {
+public final class NetlinkRequest {
   /** The size of the header of each message, in bytes. */
-  static final int HEAD = 16;
+  public static final int HEAD = 16;
 
   /** The flags that ask for all objects of a kind. */
-  static final int ALL = 0x300;
+  public static final int ALL = 0x300;
+
+  /** The flags that create an object, and fail if it exists. */
+  static final int CREATE = 0x600;
+
+  /** The flags that create an object, or replace the one in its place. */
+  static final int REPLACE = 0x500;
 
   private static final int REQUEST = 1;
   private static final int NESTED = 0x8000;
@@ -24,7 +32,7 @@ final class NetlinkRequest {
    *
    * @param header that of its protocol, a multiple of four bytes
    */
-  NetlinkRequest message(int type, int flags, byte[] header) {
+  public NetlinkRequest message(int type, int flags, byte[] header) {
     message = bytes.position();
     room(HEAD + header.length);
     bytes.putInt(0).putShort((short) type).putShort((short) (flags | REQUEST)).putLong(0);
@@ -32,25 +40,58 @@ final class NetlinkRequest {
     return grown();
   }
 
+  /** The same with a header from {@link #header}. */
+  NetlinkRequest message(int type, int flags, ByteBuffer header) {
+    byte[] whole = new byte[header.capacity()];
+    header.get(0, whole);
+    return message(type, flags, whole);
+  }
+
   /** Adds an attribute to the last message. */
-  NetlinkRequest attribute(int type, byte[] value) {
+  public NetlinkRequest attribute(int type, byte[] value) {
     room(4 + value.length + 3);
     bytes.putShort((short) (4 + value.length)).putShort((short) type).put(value);
     bytes.position((bytes.position() + 3) & ~3);
     return grown();
   }
 
-  NetlinkRequest attribute(int type, String text) {
+  public NetlinkRequest attribute(int type, String text) {
     return attribute(type, (text + '\0').getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Adds a number in the processor's order of bytes. */
+  NetlinkRequest attribute(int type, int number) {
+    return attribute(type, header(Integer.BYTES).putInt(number).array());
+  }
+
+  NetlinkRequest attribute(int type, InetAddress address) {
+    return attribute(type, address.getAddress());
+  }
+
+  /** Adds a hardware address, unless it is empty. */
+  NetlinkRequest mac(int type, String mac) {
+    return mac.isEmpty() ? this : attribute(type, HexFormat.ofDelimiter(":").parseHex(mac));
+  }
+
+  /** Adds bytes that are no attribute, such as a further header. */
+  NetlinkRequest raw(byte[] more) {
+    room(more.length);
+    bytes.put(more);
+    return grown();
+  }
+
+  /** Returns zeros to fill in, in the processor's order of bytes. */
+  static ByteBuffer header(int size) {
+    return ByteBuffer.allocate(size).order(ByteOrder.nativeOrder());
+  }
+
   /** Adds an attribute whose value is attributes as the kernel has written them. */
-  NetlinkRequest nested(int type, byte[] attributes) {
+  public NetlinkRequest nested(int type, byte[] attributes) {
     return attribute(type | NESTED, attributes);
   }
 
   /** Adds an attribute that holds those which {@code inner} adds. */
-  NetlinkRequest nested(int type, Runnable inner) {
+  public NetlinkRequest nested(int type, Runnable inner) {
     int begin = bytes.position();
     nested(type, new byte[0]);
     inner.run();
@@ -58,7 +99,7 @@ final class NetlinkRequest {
     return this;
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return Arrays.copyOf(bytes.array(), bytes.position());
   }
 

@@ -1,8 +1,7 @@
-package io.skep.agent.network;
+package io.skep.agent.netlink;
 
 import static io.skep.model.CLibrary.function;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -14,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** Opens sockets in the network namespace of a container. Any thread can use them afterwards. */
-final class ContainerSockets {
+public final class ContainerSockets {
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
   private static final MethodHandle OPEN = function("open", INT, ValueLayout.ADDRESS, INT);
   private static final MethodHandle ENTER = function("setns", INT, INT, INT);
@@ -31,12 +30,12 @@ final class ContainerSockets {
   private ContainerSockets() {}
 
   /**
-   * Opens a socket beside a process.
+   * Opens a socket, or a file in {@code /proc/sys/net}, beside a process.
    *
    * @param opening must not start or wake other threads: a new one would stay in the namespace
    * @throws IOException also if the process has ended
    */
-  static <T extends Closeable> T open(long pid, Callable<T> opening) throws IOException {
+  public static <T> T open(long pid, Callable<T> opening) throws IOException {
     try {
       return VISITOR.submit(() -> visit(pid, opening)).get();
     } catch (ExecutionException e) {

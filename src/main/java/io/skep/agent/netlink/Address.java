@@ -1,0 +1,57 @@
+package io.skep.agent.netlink;
+
+import io.skep.model.spec.IpBlock;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+
+/** An IP address with a prefix length: that of a device, or a subnet. */
+public record Address(InetAddress ip, int length) {
+  static final byte IPV4 = 2;
+  static final byte IPV6 = 10;
+
+  /** Parses CIDR notation, or an address alone. */
+  public static Address of(String text) {
+    int slash = text.indexOf('/');
+    InetAddress ip = InetAddress.ofLiteral(slash < 0 ? text : text.substring(0, slash));
+    return new Address(
+        ip,
+        slash < 0
+            ? ip.getAddress().length * Byte.SIZE
+            : Integer.parseInt(text.substring(slash + 1)));
+  }
+
+  /** All addresses of one IP version. */
+  public static Address any(boolean ipv6) {
+    return of(ipv6 ? "::/0" : "0.0.0.0/0");
+  }
+
+  /** Reads an attribute that the kernel leaves out for all addresses. */
+  static Address read(byte family, NetlinkAttributes attribute, byte length) {
+    return attribute.isEmpty()
+        ? any(family == IPV6)
+        : new Address(attribute.address(), Byte.toUnsignedInt(length));
+  }
+
+  public boolean isIpv6() {
+    return ip instanceof Inet6Address;
+  }
+
+  byte family() {
+    return isIpv6() ? IPV6 : IPV4;
+  }
+
+  /** Whether a family of the kernel's is a version of IP. */
+  static boolean isIp(byte family) {
+    return family == IPV4 || family == IPV6;
+  }
+
+  /** The address without its prefix length. */
+  public String bare() {
+    return IpBlock.text(ip.getAddress());
+  }
+
+  @Override
+  public String toString() {
+    return bare() + "/" + length;
+  }
+}

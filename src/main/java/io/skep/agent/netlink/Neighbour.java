@@ -1,0 +1,103 @@
+package io.skep.agent.netlink;
+
+import io.skep.model.spec.IpBlock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A permanent entry that says where a hardware address is.
+ *
+ * @param address the IP address that has it, or the host behind which it is; empty in a bridge
+ */
+public record Neighbour(Table table, int device, String mac, String address) implements TableEntry {
+  // Constants of the kernel's interface.
+  private static final int NEW = 28;
+  private static final int DELETE = 29;
+  private static final int GET = 30;
+  private static final int HEADER = 12;
+  private static final byte OF_BRIDGES = 7;
+  private static final int DESTINATION = 1;
+  private static final int HARDWARE_ADDRESS = 2;
+  private static final int PERMANENT = 0x80;
+  private static final int STICKY = 0x40;
+
+  /** Where the kernel keeps an entry. */
+  public enum Table {
+    /** That of ARP and of IPv6's neighbour discovery. */
+    ADDRESSES(PERMANENT, 0),
+    /** That of a VXLAN device. */
+    VXLAN(PERMANENT | 0x40, 0x2),
+    /** That of the device's bridge, in which no other port can take the address over. */
+    BRIDGE(0x42, 0x4 | STICKY);
+
+    private final int state;
+    private final int flags;
+
+    Table(int state, int flags) {
+      this.state = state;
+      this.flags = flags;
+    }
+  }
+
+  /** Reads those of some devices. */
+  public static List<Neighbour> read(Netlink kernel, Set<Integer> devices) throws IOException {
+    List<Neighbour> all = new ArrayList<>();
+    for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {0, OF_BRIDGES}) {
+      byte[] header = NetlinkRequest.header(HEADER).put(family).array();
+      all.addAll(
+          kernel.list(
+              new NetlinkRequest().message(GET, NetlinkRequest.ALL, header),
+              body -> devices.contains(body.getInt(4)) ? of(body) : Optional.empty()));
+    }
+    return all;
+  }
+
+  private static Optional<Neighbour> of(ByteBuffer body) {
+    NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
+    NetlinkAttributes to = attributes.get(DESTINATION);
+    Table table =
+        body.get(0) != OF_BRIDGES ? Table.ADDRESSES : to.isEmpty() ? Table.BRIDGE : Table.VXLAN;
+    boolean permanent =
+        switch (table) {
+          case ADDRESSES -> (body.getShort(8) & PERMANENT) != 0;
+          case VXLAN -> true;
+          case BRIDGE -> (body.get(10) & STICKY) != 0;
+        };
+    String address = to.isEmpty() ? "" : IpBlock.text(to.bytes());
+    return Optional.of(
+            new Neighbour(table, body.getInt(4), attributes.get(HARDWARE_ADDRESS).mac(), address))
+        .filter(_ -> permanent);
+  }
+
+  @Override
+  public NetlinkRequest addition() {
+    return request(NEW, NetlinkRequest.REPLACE, table != Table.BRIDGE);
+  }
+
+  @Override
+  public NetlinkRequest deletion() {
+    return request(DELETE, 0, table == Table.ADDRESSES);
+  }
+
+  private NetlinkRequest request(int verb, int flags, boolean withAddress) {
+    ByteBuffer header =
+        NetlinkRequest.header(HEADER)
+            .put(table == Table.ADDRESSES ? Address.of(address).family() : OF_BRIDGES)
+            .putInt(4, device)
+            .putShort(8, (short) table.state)
+            .put(10, (byte) table.flags);
+    NetlinkRequest request =
+        new NetlinkRequest().message(verb, flags, header).mac(HARDWARE_ADDRESS, mac);
+    return withAddress ? request.attribute(DESTINATION, InetAddress.ofLiteral(address)) : request;
+  }
+
+  @Override
+  public List<?> key() {
+    return List.of(table, device, table == Table.ADDRESSES ? address : mac);
+  }
+}

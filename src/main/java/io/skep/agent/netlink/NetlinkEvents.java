@@ -1,0 +1,177 @@
+package io.skep.agent.netlink;
+
+import static io.skep.model.CLibrary.function;
+
+import io.skep.agent.netlink.Links.Link;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+
+/** Hears from the kernel what changes in the network settings of this thread's namespace. */
+public final class NetlinkEvents implements Closeable {
+  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+  private static final MethodHandle BIND = function("bind", INT, INT, ValueLayout.ADDRESS, INT);
+  private static final MethodHandle POLL =
+      function("poll", INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, INT);
+  private static final MethodHandle EVENT = function("eventfd", INT, INT, INT);
+  private static final MethodHandle SIGNAL =
+      function("eventfd_write", INT, INT, ValueLayout.JAVA_LONG);
+
+  // Constants of the kernel's interface.
+  private static final int CLOSE_ON_EXEC = 0x80000;
+  private static final int READABLE = 0x1;
+  private static final int OVERFLOWED = 0x8;
+  private static final int POLLED = 8;
+  private static final int NEW_LINK = 16;
+  private static final int DELETED_LINK = 17;
+  private static final int NEW_RULES = 10 << 8 | 15;
+  private static final int ROUTE_DEVICE = 4;
+
+  /** Links and neighbours, and the addresses, routes, rules and parameters of IPv4 and IPv6. */
+  private static final int ROUTE_GROUPS = groups(1, 3, 5, 7, 8, 9, 11, 19, 24, 25);
+
+  private static final int NFTABLES_GROUPS = groups(7);
+
+  /** Is told of the changes, also of those that this process makes. */
+  public interface Listener {
+    /** A device has come, changed or gone; its addresses are left out. */
+    void link(Link device, boolean gone);
+
+    /** An address, a route or a neighbour of a device has changed. */
+    void onDevice(int device);
+
+    /** A routing rule, a parameter or nftables has changed. */
+    void other();
+
+    /** Messages were lost, as there were too many. */
+    void lost();
+  }
+
+  private final Netlink route;
+  private final Netlink nftables;
+  private final int end;
+  private boolean closed;
+
+  private NetlinkEvents(Netlink route, Netlink nftables, int end) {
+    this.route = route;
+    this.nftables = nftables;
+    this.end = end;
+  }
+
+  private static int groups(int... numbers) {
+    return Arrays.stream(numbers).map(number -> 1 << (number - 1)).sum();
+  }
+
+  /** Begins to collect the changes; {@link #listen} must follow. */
+  public static NetlinkEvents open() throws IOException {
+    Netlink route = member(Netlink.ROUTE, ROUTE_GROUPS);
+    try {
+      return new NetlinkEvents(route, member(Netlink.NETFILTER, NFTABLES_GROUPS), newSignal());
+    } catch (IOException e) {
+      route.close();
+      throw e;
+    }
+  }
+
+  private static int newSignal() {
+    try {
+      return (int) EVENT.invokeExact(0, CLOSE_ON_EXEC);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+  }
+
+  private static Netlink member(int protocol, int groups) throws IOException {
+    Netlink socket = Netlink.open(0, protocol);
+    byte[] address =
+        NetlinkRequest.header(12).putShort((short) Netlink.FAMILY).putInt(8, groups).array();
+    int result;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment place = arena.allocateFrom(ValueLayout.JAVA_BYTE, address);
+      result = (int) BIND.invokeExact(socket.file(), place, address.length);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+    if (result != 0) {
+      socket.close();
+      throw new IOException("the kernel tells no changes by the netlink protocol " + protocol);
+    }
+    return socket;
+  }
+
+  /**
+   * Tells the changes until this is closed. Blocks in the kernel, so it needs a platform thread.
+   */
+  public void listen(Listener listener) throws IOException {
+    try (route;
+        nftables;
+        Arena arena = Arena.ofConfined()) {
+      int[] files = {route.file(), READABLE, nftables.file(), READABLE, end, READABLE};
+      MemorySegment polled = arena.allocateFrom(INT, files);
+      while (await(polled)) {
+        route.read(Integer.MAX_VALUE, (type, body) -> tell(type, body, listener));
+        nftables.read(
+            Integer.MAX_VALUE,
+            (type, _) -> {
+              if (type == NEW_RULES) {
+                listener.other();
+              }
+            });
+        if (((happened(polled, 0) | happened(polled, 1)) & OVERFLOWED) != 0) {
+          listener.lost();
+        }
+      }
+    } finally {
+      synchronized (this) {
+        closed = true;
+        Netlink.closeFile(end);
+      }
+    }
+  }
+
+  /** Waits for messages, and returns whether to go on. */
+  private static boolean await(MemorySegment polled) {
+    try {
+      var _ = (int) POLL.invokeExact(polled, polled.byteSize() / POLLED, -1);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+    return happened(polled, 2) == 0;
+  }
+
+  private static int happened(MemorySegment polled, long file) {
+    return polled.get(ValueLayout.JAVA_SHORT, file * POLLED + 6);
+  }
+
+  private static void tell(int type, ByteBuffer body, Listener listener) {
+    switch (type) {
+      case NEW_LINK, DELETED_LINK -> {
+        // A port that leaves its bridge is told as deleted too, in the family of bridges.
+        listener.link(Links.link(body, Map.of()), type == DELETED_LINK && body.get(0) == 0);
+      }
+      case 20, 21, 28, 29 -> listener.onDevice(body.getInt(4)); // Addresses and neighbours.
+      case 24, 25 ->
+          listener.onDevice(NetlinkAttributes.behind(12, body).get(ROUTE_DEVICE).number());
+      case 32, 33, 80 -> listener.other(); // Rules and parameters.
+      default -> {}
+    }
+  }
+
+  /** Lets {@link #listen} return. */
+  @Override
+  public synchronized void close() {
+    try {
+      if (!closed) {
+        var _ = (int) SIGNAL.invokeExact(end, 1L);
+      }
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+  }
+}

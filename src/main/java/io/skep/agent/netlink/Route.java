@@ -1,0 +1,150 @@
+package io.skep.agent.netlink;
+
+import io.skep.model.spec.IpBlock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A route.
+ *
+ * @param device the index of the device, or of the first one if there are several; 0 for none
+ * @param via the router; empty for none. It counts as being on the device's link
+ * @param mtu 0 for that of the device
+ */
+public record Route(Kind kind, int table, Address to, int device, String via, int metric, int mtu)
+    implements TableEntry {
+  /** The table of ordinary routes. */
+  public static final int MAIN = 254;
+
+  // Constants of the kernel's interface.
+  private static final int NEW = 24;
+  private static final int DELETE = 25;
+  private static final int GET = 26;
+  private static final int HEADER = 12;
+  private static final int DESTINATION = 1;
+  private static final int DEVICE = 4;
+  private static final int ROUTER = 5;
+  private static final int METRIC = 6;
+  private static final int METRICS = 8;
+  private static final int PATHS = 9;
+  private static final int TABLE = 15;
+  private static final int MTU = 2;
+  private static final byte BY_KERNEL = 2;
+  private static final byte BY_PROGRAM = 3;
+  private static final byte UNICAST = 1;
+  private static final byte TO_HOST = 2;
+  private static final byte BLACKHOLE = 6;
+  private static final byte SCOPE_LINK = (byte) 253;
+  private static final byte ANY_SCOPE = (byte) 255;
+  private static final int ON_LINK = 4;
+  private static final int CACHED = 0x200;
+  private static final int IPV6_METRIC = 1024;
+
+  /** What a route does. */
+  public enum Kind {
+    /** Leads to a subnet in which the device has an address. */
+    CONNECTED,
+    /** Leads elsewhere. */
+    ORDINARY,
+    /** Stands for an address of the host itself. */
+    LOCAL,
+    /** Drops packets. */
+    BLACKHOLE
+  }
+
+  /** An ordinary route with the usual metric. */
+  public static Route of(int table, Address to, int device, String via) {
+    return new Route(Kind.ORDINARY, table, to, device, via, to.isIpv6() ? IPV6_METRIC : 0, 0);
+  }
+
+  public Route withMtu(int other) {
+    return new Route(kind, table, to, device, via, metric, other);
+  }
+
+  /** Reads those over a device, in all tables. */
+  public static List<Route> over(Netlink kernel, int device) throws IOException {
+    return kernel.list(
+        all().attribute(DEVICE, device), body -> of(body).filter(each -> each.device == device));
+  }
+
+  /** Reads about so many routes of this thread's namespace, in all tables. */
+  public static List<Route> first(int most) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      List<Route> all = new ArrayList<>();
+      kernel.ask(all(), most, body -> of(body).ifPresent(all::add));
+      return all;
+    }
+  }
+
+  private static NetlinkRequest all() {
+    return new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]);
+  }
+
+  private static Optional<Route> of(ByteBuffer body) {
+    byte type = body.get(7);
+    if (!Address.isIp(body.get(0))
+        || (body.getInt(8) & CACHED) != 0
+        || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
+      return Optional.empty();
+    }
+    NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
+    NetlinkAttributes paths = attributes.get(PATHS);
+    NetlinkAttributes router = attributes.get(ROUTER);
+    Kind unicast = body.get(5) == BY_KERNEL ? Kind.CONNECTED : Kind.ORDINARY;
+    return Optional.of(
+        new Route(
+            type == UNICAST ? unicast : type == TO_HOST ? Kind.LOCAL : Kind.BLACKHOLE,
+            attributes.get(TABLE).number(),
+            Address.read(body.get(0), attributes.get(DESTINATION), body.get(1)),
+            paths.isEmpty() ? attributes.get(DEVICE).number() : paths.data().getInt(4),
+            router.isEmpty() ? "" : IpBlock.text(router.bytes()),
+            attributes.get(METRIC).number(),
+            attributes.get(METRICS).get(MTU).number()));
+  }
+
+  @Override
+  public NetlinkRequest addition() {
+    boolean direct = via.isEmpty() && device != 0;
+    NetlinkRequest request =
+        request(
+            NEW,
+            NetlinkRequest.REPLACE,
+            header(direct && !to.isIpv6() ? SCOPE_LINK : 0)
+                .put(5, BY_PROGRAM)
+                .putInt(8, via.isEmpty() || to.isIpv6() ? 0 : ON_LINK));
+    return mtu == 0 ? request : request.nested(METRICS, () -> request.attribute(MTU, mtu));
+  }
+
+  @Override
+  public NetlinkRequest deletion() {
+    return request(DELETE, 0, header(ANY_SCOPE));
+  }
+
+  private ByteBuffer header(byte scope) {
+    return NetlinkRequest.header(HEADER)
+        .put(to.family())
+        .put((byte) to.length())
+        .put(6, scope)
+        .put(7, kind == Kind.BLACKHOLE ? BLACKHOLE : UNICAST);
+  }
+
+  private NetlinkRequest request(int verb, int flags, ByteBuffer header) {
+    NetlinkRequest request =
+        new NetlinkRequest()
+            .message(verb, flags, header)
+            .attribute(TABLE, table)
+            .attribute(DESTINATION, to.ip())
+            .attribute(METRIC, metric)
+            .attribute(DEVICE, device);
+    return via.isEmpty() ? request : request.attribute(ROUTER, InetAddress.ofLiteral(via));
+  }
+
+  @Override
+  public List<?> key() {
+    return List.of(table, to, metric);
+  }
+}

@@ -1,0 +1,61 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkRequest;
+import java.io.IOException;
+
+/** Sets what the routing mesh and the name server need of the host's own devices and parameters. */
+final class HostSettings {
+  private static final Address NAME_SERVER = Address.of(OverlayNames.NAME_SERVER);
+
+  private HostSettings() {}
+
+  /** Sets kernel parameters, and prepares the bridges that the engine has made. */
+  static void forMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
+    for (KernelSetting each : KernelSetting.MESH.stream().filter(KernelSetting::differs).toList()) {
+      if (each.isOfBridge()) {
+        repairs.attempt(each.file(), each::write);
+      } else {
+        repairs.differs(each.file() + " is not " + each.value(), each::write);
+      }
+    }
+    Links host = Links.read(kernel);
+    for (String name : MeshAddresses.BRIDGES) {
+      Link bridge = host.named(name).orElse(null);
+      if (bridge != null) {
+        host.ports(bridge).forEach(port -> ownPort(kernel, port));
+        if (ipv6) {
+          repairs.attempt("IPv6 in " + name, () -> MeshIpv6.bridge(kernel, bridge));
+        }
+      }
+    }
+  }
+
+  /** Lets a task reach its own published port, for which a packet returns to where it came from. */
+  private static void ownPort(Netlink kernel, Link port) {
+    try {
+      if (!port.hairpin()) {
+        kernel.change(LinkChanges.hairpin(port.index()));
+      }
+    } catch (IOException gone) {
+      // Its container has just ended.
+    }
+  }
+
+  /** Gives the host the address of the name server, or takes it away. */
+  static void nameServer(Netlink kernel, Repairs repairs, boolean wanted) throws IOException {
+    Link loopback = Links.read(kernel).named("lo").orElseThrow();
+    if (wanted != loopback.addresses().contains(NAME_SERVER)) {
+      NetlinkRequest change =
+          wanted
+              ? LinkChanges.addHostAddress(loopback.index(), NAME_SERVER)
+              : LinkChanges.deleteAddress(loopback.index(), NAME_SERVER);
+      repairs.differs("the address of the name server", () -> kernel.change(change));
+    }
+  }
+}
