@@ -1,9 +1,11 @@
 package io.skep.agent.network;
 
 import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.LinkChanges;
 import io.skep.agent.netlink.Links;
 import io.skep.agent.netlink.Links.Link;
 import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkRequest;
 import io.skep.agent.netlink.Route;
 import io.skep.agent.netlink.RoutingRule;
 import io.skep.agent.netlink.TableEntry;
@@ -12,10 +14,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The routing that returns a reply to the node from which its connection came: a rule for each
- * node's mark, and a table whose only route leads to that node.
+ * The routing rules of this node, and their tables. The main table gets no route, so the host
+ * reaches what it reached before, and a VPN's default route catches none of the swarm's packets.
+ *
+ * <p>One table leads to the other nodes in the mesh and in the tunnel. A reply returns to the node
+ * from which its connection came by a rule for that node's mark, and a table with one route.
  *
  * <p>The kernel tries rules in turn, for every packet that it forwards. So the rules of nodes from
  * number 64 on stand in groups behind those of the system, and one rule jumps to each group.
@@ -23,11 +29,13 @@ import java.util.Set;
 final class HostRouting {
   private static final String WHAT = "routing rules and routes";
 
-  private static final int FIRST_RULES = 100;
+  /** The usual priority of the rules for replies. The others have the one before. */
+  private static final int REPLY_RULES = 100;
+
   private static final int GROUP_RULES = 40_000;
   private static final int GROUP = 64;
 
-  /** Plus the number of a node. */
+  /** The table that leads to other nodes; plus the number of a node, that of replies to it. */
   private static final int TABLES = 530_000;
 
   /** The one table for replies of release 0.2.0, whose nftables table gives them their receiver. */
@@ -39,6 +47,7 @@ final class HostRouting {
   private final Repairs repairs;
   private final List<TableEntry> present = new ArrayList<>();
   private final Set<TableEntry> wanted = new LinkedHashSet<>();
+  private final List<NetlinkRequest> wideAddresses = new ArrayList<>();
   private List<TableEntry> surplus = List.of();
 
   HostRouting(Netlink kernel, Repairs repairs) {
@@ -49,28 +58,73 @@ final class HostRouting {
   /** Adds what is missing; the devices must exist. */
   void add(WantedNetworks networks) throws IOException {
     Links host = Links.read(kernel);
-    RoutingRule.read(kernel).stream().filter(HostRouting::isOurs).forEach(present::add);
+    List<RoutingRule> rules = RoutingRule.read(kernel);
+    rules.stream().filter(HostRouting::isOurs).forEach(present::add);
+    Link tunnel = own(host, Tunnel.DEVICE);
+    if (tunnel != null && !networks.tunnel().equals(Tunnel.NONE)) {
+      // Only the VXLAN devices of encrypted networks send from this address.
+      Address source = Address.of(networks.tunnel().address());
+      wanted.add(Route.of(TABLES, MeshAddresses.TUNNEL_BLOCK, tunnel.index(), ""));
+      wanted.add(RoutingRule.from(priority(rules, false) - 1, source, TABLES));
+    }
+    Link link = own(host, MeshAddresses.DEVICE);
     VxlanDevice mesh = networks.meshDevice().orElse(null);
-    Link link = host.named(MeshAddresses.DEVICE).orElse(null);
-    if (mesh != null && link != null) {
-      Route.over(kernel, link.index()).stream()
-          .filter(route -> isOurs(route.table()) || route.table() == EARLIER_TABLE)
-          .forEach(present::add);
-      mesh.neighbours().keySet().forEach(neighbour -> replies(neighbour, link.index()));
+    if (link != null && mesh != null) {
+      for (boolean ipv6 : List.of(false, true)) {
+        mesh(mesh, link.index(), ipv6, priority(rules, ipv6));
+      }
     }
     surplus = repairs.add(kernel, WHAT, present, wanted);
   }
 
-  private void replies(String neighbour, int device) {
-    boolean ipv6 = neighbour.contains(":");
-    int node = MeshAddresses.node(neighbour).orElseThrow();
-    int group = node / GROUP;
-    int place = group == 0 ? FIRST_RULES : GROUP_RULES + group;
-    wanted.add(Route.of(TABLES + node, Address.any(ipv6), device, neighbour));
-    wanted.add(RoutingRule.marked(ipv6, place, MeshAddresses.MARK | node, 0x1ffff, TABLES + node));
-    if (group > 0) {
-      int first = MeshAddresses.MARK | (group * GROUP);
-      wanted.add(RoutingRule.marked(ipv6, FIRST_RULES, first, 0x1ffc0, 0).jumpingTo(place));
+  /** Reads the routes of a device; null if it is missing. */
+  private @Nullable Link own(Links host, String name) throws IOException {
+    Link link = host.named(name).orElse(null);
+    if (link != null) {
+      Route.over(kernel, link.index()).stream()
+          .filter(route -> isOurs(route.table()) || route.table() == EARLIER_TABLE)
+          .forEach(present::add);
+      // Earlier releases gave it an address with a prefix, and so a route in the main table.
+      link.addresses().stream()
+          .filter(address -> !address.isIpv6() && address.length() == MeshAddresses.BLOCK.length())
+          .forEach(address -> wideAddresses.add(LinkChanges.deleteAddress(link.index(), address)));
+    }
+    return link;
+  }
+
+  /**
+   * Returns the priority of the rules for replies, which must come before those of others. A rule
+   * that is added without a priority, as wg-quick does it, gets the one before the lowest.
+   */
+  private static int priority(List<RoutingRule> rules, boolean ipv6) {
+    return rules.stream()
+        .filter(rule -> rule.from().isIpv6() == ipv6 && rule.priority() > 0 && !isOurs(rule))
+        .mapToInt(rule -> Math.max(2, rule.priority() - 1))
+        .reduce(REPLY_RULES, Math::min);
+  }
+
+  private void mesh(VxlanDevice mesh, int device, boolean ipv6, int priority) {
+    for (String neighbour : mesh.neighbours().keySet()) {
+      if (neighbour.contains(":") != ipv6) {
+        continue;
+      }
+      int node = MeshAddresses.node(neighbour).orElseThrow();
+      int group = node / GROUP;
+      int place = group == 0 ? priority : GROUP_RULES + group;
+      wanted.add(Route.of(TABLES, Address.of(neighbour), device, ""));
+      wanted.add(
+          RoutingRule.to(priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.BLOCK, TABLES));
+      // A packet from another node has the mark too, as has the search for the way back of a reply.
+      wanted.add(
+          RoutingRule.marked(
+                  ipv6, priority - 1, MeshAddresses.MARK, -MeshAddresses.NODES, Route.MAIN)
+              .arrivingBy(MeshAddresses.DEVICE));
+      wanted.add(Route.of(TABLES + node, Address.any(ipv6), device, neighbour));
+      wanted.add(RoutingRule.marked(ipv6, place, MeshAddresses.MARK | node, -1, TABLES + node));
+      if (group > 0) {
+        int first = MeshAddresses.MARK | (group * GROUP);
+        wanted.add(RoutingRule.marked(ipv6, priority, first, -GROUP, 0).jumpingTo(place));
+      }
     }
   }
 
@@ -79,11 +133,11 @@ final class HostRouting {
   }
 
   private static boolean isOurs(RoutingRule rule) {
-    return rule.mask() != 0
-        && (isOurs(rule.table())
-            || (rule.jump() > GROUP_RULES
-                && rule.jump() < GROUP_RULES + MeshAddresses.NODES / GROUP)
-            || isEarlier(rule));
+    boolean toGroup =
+        rule.jump() > GROUP_RULES && rule.jump() < GROUP_RULES + MeshAddresses.NODES / GROUP;
+    return isOurs(rule.table())
+        || (rule.mask() != 0 && (toGroup || rule.device().equals(MeshAddresses.DEVICE)))
+        || isEarlier(rule);
   }
 
   private static boolean isEarlier(TableEntry entry) {
@@ -96,6 +150,7 @@ final class HostRouting {
   /** Removes what is not wanted, once the table of the mesh leads no packet there any more. */
   void removeSurplus() throws InterruptedException {
     repairs.remove(kernel, WHAT, surplus);
+    wideAddresses.forEach(deletion -> repairs.attempt(WHAT, () -> kernel.remove(deletion)));
     if (surplus.stream().anyMatch(HostRouting::isEarlier)) {
       var _ = new Shell().run("nft delete table " + EARLIER_REPLIES);
     }

@@ -16,6 +16,7 @@ record KernelSetting(String file, String value) {
   static final List<KernelSetting> MESH =
       List.of(
           new KernelSetting(ipv4(MeshAddresses.DEVICE, "rp_filter"), "2"),
+          new KernelSetting(ipv4(MeshAddresses.DEVICE, "src_valid_mark"), "1"),
           new KernelSetting(ipv4(MeshAddresses.DEVICE, "route_localnet"), "1"),
           new KernelSetting(ipv4(OverlayNames.MESH_BRIDGE, "route_localnet"), "1"),
           new KernelSetting(ipv4(OverlayNames.GATEWAY_BRIDGE, "route_localnet"), "1"),

@@ -110,7 +110,7 @@ final class Mesh {
     Map<String, String> remotes = new TreeMap<>();
     Map<String, String> neighbours = new TreeMap<>();
     Set<Address> addresses = new HashSet<>();
-    addresses.add(Address.of(MeshAddresses.ipv4(self.number()) + "/18"));
+    addresses.add(Address.of(MeshAddresses.ipv4(self.number())));
     boolean ipv6 = needsIpv6();
     boolean open = !ports.all().isEmpty();
     if (ipv6) {
@@ -201,11 +201,17 @@ final class Mesh {
     table.chain("transit");
     MeshIpv6.transit(needsIpv6()).forEach(rule -> table.rule("transit", rule));
     publish(new MeshTranslation(table, mayTake));
+    boolean encrypts =
+        encrypted || layout.networks().stream().anyMatch(OverlayNetwork::isEncrypted);
     Ruleset built =
         table.build(
             TABLE,
             MeshHooks.DECLARED,
-            MeshHooks.chains(port, !ports.all().isEmpty(), !layout.hostNameServers().isEmpty()));
+            MeshHooks.chains(
+                port,
+                !ports.all().isEmpty(),
+                !layout.hostNameServers().isEmpty(),
+                encrypts ? MeshAddresses.tunnel(self.number()) : ""));
     SortedMap<String, Map<String, String>> elements = new TreeMap<>(built.elements());
     ports.targets().forEach((protocol, map) -> elements.put("targets_" + protocol, map));
     return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);

@@ -1,13 +1,15 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Address;
 import io.skep.model.spec.Ipv4Block;
 import java.util.List;
 import java.util.OptionalInt;
 
 /**
  * The addresses that nodes use among themselves in the routing mesh. They follow from a node's
- * number, and are link-local ones, which no other network may use.
+ * number. They are link-local, as are those of a cloud provider's services, so the host gets no
+ * route to their blocks; see {@link HostRouting}.
  */
 final class MeshAddresses {
   /** The device of the routing mesh on each node. */
@@ -20,8 +22,20 @@ final class MeshAddresses {
   /** Its VXLAN network identifier; those of overlay networks begin with 4096. */
   static final long VXLAN = 4000;
 
-  /** Is set in the packet marks of replies to other nodes; the lower 16 bits are their number. */
-  static final int MARK = 0x10000;
+  /** Plus the number of a node, the mark of the connections that have come from it. */
+  static final int CONNECTION_MARK = 0x10000;
+
+  /** The same for their packets. It has none of the bits 0xff0000, which Tailscale claims. */
+  static final int MARK = 0x5300_0000;
+
+  /** The block of {@link #ipv4}. */
+  static final Address BLOCK = Address.of("169.254.64.0/18");
+
+  /** The block of {@link #ipv6}. */
+  static final Address BLOCK6 = Address.of("fd53:6b65:7000::/64");
+
+  /** The block of {@link #tunnel}. */
+  static final Address TUNNEL_BLOCK = Address.of("169.254.128.0/17");
 
   /** The numbers of nodes are lower than this. */
   static final int NODES = 1 << 14;
@@ -29,6 +43,11 @@ final class MeshAddresses {
   private static final String PREFIX6 = "fd53:6b65:7000::";
   private static final long FIRST = Ipv4Block.address("169.254.64.0").orElseThrow();
   private static final long FIRST_IN_TUNNEL = Ipv4Block.address("169.254.128.0").orElseThrow();
+
+  /** Where clouds have their metadata, name servers, time and credentials. */
+  private static final long OF_CLOUDS = Ipv4Block.address("169.254.169.0").orElseThrow();
+
+  private static final int CLOUD_ADDRESSES = 512;
 
   private MeshAddresses() {}
 
@@ -38,7 +57,9 @@ final class MeshAddresses {
 
   /** Its address in the encrypted tunnel. */
   static String tunnel(int node) {
-    return Ipv4Block.text(FIRST_IN_TUNNEL + node);
+    long inClouds = FIRST_IN_TUNNEL + node - OF_CLOUDS;
+    boolean taken = inClouds >= 0 && inClouds < CLOUD_ADDRESSES;
+    return Ipv4Block.text(FIRST_IN_TUNNEL + (taken ? NODES + inClouds : node));
   }
 
   /** Returns the number of the node with this address in the mesh; empty for others. */

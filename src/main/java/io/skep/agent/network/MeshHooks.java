@@ -27,13 +27,13 @@ final class MeshHooks {
       """;
 
   /** Marks the first packet of a container to an address of its own host. */
-  private static final int INSIDE = 0x20000;
+  private static final int INSIDE = 0x0800_0000;
 
   /**
    * Packets from other nodes have the client's address as their source. Filters of the reverse
-   * path, such as that of firewalld, look up the way back with the packet's mark. So while these
-   * filters run, such packets have the mark that leads back to their node, and replies have none.
-   * The device routes its own packets by the mark too, so none may remain at the end.
+   * path, such as that of firewalld, look up the way back with the packet's mark. So such packets
+   * have the mark that leads back to their node. Replies get it only behind these filters, and lose
+   * it before the device, which routes its own packets by the mark too.
    *
    * <p>Each hook costs every packet of the host about one percent, so those in prerouting are
    * guards too. They also see the frames of overlay bridges, which the host must not track: a
@@ -68,9 +68,13 @@ final class MeshHooks {
       iifname "MESH" drop
       }
       chain translated {
-      iifname "MESH" ct state new ct mark set ether saddr map @peers
+      ct direction reply goto replies
+      iifname "MESH" meta mark set ether saddr map @peers
+      iifname "MESH" ct state new ct mark set meta mark ^ SWITCH
+      }
+      chain replies {
       iifname "MESH" meta mark set 0
-      ct direction reply ct mark & MARK != 0 meta mark set ct mark
+      ct mark & NO_NUMBER == KEPT meta mark set ct mark ^ SWITCH
       }
       """;
 
@@ -133,6 +137,14 @@ final class MeshHooks {
       }
       """;
 
+  /** If somebody removes the routing rule, the default route must not get these packets. */
+  private static final String ONLY_ENCRYPTED =
+      """
+      chain guard_tunnel { type filter hook postrouting priority 90;
+      ip saddr SOURCE udp dport PORT oifname != "TUNNEL" drop
+      }
+      """;
+
   private MeshHooks() {}
 
   /**
@@ -142,17 +154,26 @@ final class MeshHooks {
    * @param port the UDP port of overlay networks
    * @param open whether the mesh has ports
    * @param names whether the host has the name server
+   * @param inTunnel the address from which encrypted networks send; empty if there are none
    */
-  static String chains(int port, boolean open, boolean names) {
-    return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + (names ? NO_REFUSAL : ""))
+  static String chains(int port, boolean open, boolean names, String inTunnel) {
+    String optional = (names ? NO_REFUSAL : "") + (inTunnel.isEmpty() ? "" : ONLY_ENCRYPTED);
+    return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + optional)
+        .replace("SOURCE", inTunnel)
         .replace("NAMES", OverlayNames.NAME_SERVER)
         .replace("PORT", String.valueOf(port))
         .replace("TUNNEL", Tunnel.DEVICE)
-        .replace("INSIDE", "0x" + Integer.toHexString(INSIDE))
-        .replace("MARK", "0x" + Integer.toHexString(MeshAddresses.MARK))
+        .replace("INSIDE", hex(INSIDE))
+        .replace("SWITCH", hex(MeshAddresses.MARK ^ MeshAddresses.CONNECTION_MARK))
+        .replace("NO_NUMBER", hex(-MeshAddresses.NODES))
+        .replace("KEPT", hex(MeshAddresses.CONNECTION_MARK))
         .replace("MESH", MeshAddresses.DEVICE)
         .replace("SUBNETS", OverlayNames.MESH_SUBNET6 + ", " + OverlayNames.GATEWAY_SUBNET6)
         .replace("BRIDGES", quoted(MeshAddresses.BRIDGES));
+  }
+
+  private static String hex(int bits) {
+    return "0x" + Integer.toHexString(bits);
   }
 
   /** Names devices as the elements of a set. */

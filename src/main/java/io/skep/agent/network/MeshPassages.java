@@ -18,6 +18,8 @@ final class MeshPassages {
 
   private static final String OF_NAMES = "--comment skep-names";
 
+  private static final String OF_LINK_LOCAL = "--comment skep-nodes";
+
   private MeshPassages() {}
 
   /** Returns what lets the packets of the mesh, of overlay networks and of the tunnel pass. */
@@ -29,7 +31,8 @@ final class MeshPassages {
             corrections(false, is.chain(Section.FILTER, "DOCKER-USER"), overlays),
             corrections(true, is.chain(Section.FORWARD6, "DOCKER-USER"), overlays),
             tunnel(input, !wanted.tunnel().equals(Tunnel.NONE), port),
-            names(input, wanted.names()))
+            names(input, wanted.names()),
+            linkLocal(is.chain(Section.FILTER, "OUTPUT"), port))
         .flatMap(List::stream)
         .toList();
   }
@@ -103,6 +106,22 @@ final class MeshPassages {
     return commented(input, OF_TUNNEL, wanted ? List.of(rule) : List.of());
   }
 
+  /**
+   * Returns what lets the host send to other nodes if it guards all link-local addresses, as the
+   * images of Oracle Cloud do for that provider's services.
+   */
+  static List<Correction> linkLocal(List<String> output, int port) {
+    String end = " -m comment " + OF_LINK_LOCAL + " -j ACCEPT";
+    return commented(
+        output,
+        OF_LINK_LOCAL,
+        output.stream().anyMatch(line -> line.contains(" -d 169.254.0.0/16 "))
+            ? List.of(
+                "OUTPUT -o " + Tunnel.DEVICE + " -p udp -m udp --dport " + port + end,
+                "OUTPUT -d " + MeshAddresses.BLOCK + " -m conntrack --ctstate DNAT" + end)
+            : List.of());
+  }
+
   /** Returns what lets containers ask the name server at these addresses of the host. */
   private static List<Correction> names(List<String> input, Collection<String> addresses) {
     List<String> rules = new ArrayList<>();
@@ -138,6 +157,7 @@ final class MeshPassages {
     StringBuilder script =
         new StringBuilder(
             removal("iptables", "INPUT", ".* " + OF_TUNNEL + " .*\n.* " + OF_NAMES + " .*"));
+    script.append(removal("iptables", "OUTPUT", ".* " + OF_LINK_LOCAL + " .*"));
     for (boolean ipv6 : List.of(false, true)) {
       String rules =
           "-i ov[0-9]* -o ov[0-9]*" + OF_OVERLAY + "\n" + String.join("\n", ofMesh(ipv6));

@@ -58,8 +58,7 @@ final class TunnelAlignment {
     }
     List<String> is = shell.run("wg show " + Tunnel.DEVICE + " dump").text().lines().toList();
     repairs.run(corrections(is, wanted, before, keys));
-    DeviceAlignment.common(
-        kernel, repairs, there, MTU, Set.of(Address.of(wanted.address() + "/18")));
+    DeviceAlignment.common(kernel, repairs, there, MTU, Set.of(Address.of(wanted.address())));
   }
 
   /** Makes the device, and returns whether the kernel has WireGuard. */

@@ -174,6 +174,85 @@ final class MeshPacketsTest {
     assertThat(b.host.run("ip -d rule show pref 100")).contains("proto kernel");
   }
 
+  private void assertServed() throws Exception {
+    for (String node : List.of(A, B)) {
+      assertThat(seen(client, node, 8080, task, 80)).isEqualTo(CLIENT);
+    }
+    assertThat(seen(client, "2001:db8::1", 8080, task, 80)).isEqualTo("2001:db8::9");
+    assertThat(seen(a.host, "127.0.0.1", 8080, task, 80)).isEqualTo(MeshAddresses.ipv4(700));
+  }
+
+  /** With {@code src_valid_mark}, a strict filter dropped the replies of tasks to other nodes. */
+  @Test
+  void tailscalesSettingsAndItsExitNodeLeaveTheMeshAlone() throws Exception {
+    for (MeshNode node : List.of(a, b)) {
+      node.host.run(
+          """
+          echo 1 > /proc/sys/net/ipv4/conf/all/src_valid_mark
+          ip link add tailscale0 up type veth peer name nowhere; ip link set nowhere up
+          for version in -4 -6; do
+            ip $version rule add pref 5250 fwmark 0x80000/0xff0000 unreachable
+            ip $version rule add pref 5270 lookup 52
+            ip $version route add default dev tailscale0 table 52
+          done
+          for lan in 192.0.2.0/24 2001:db8::/64 172.18.0.0/16; do ip route add throw $lan table 52; done
+          iptables -t mangle -A PREROUTING -m conntrack --ctstate ESTABLISHED,RELATED \\
+            -j CONNMARK --restore-mark --nfmask 0xff0000 --ctmask 0xff0000
+          """);
+    }
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+    assertServed();
+  }
+
+  /** Rules without a priority get the one before the lowest, and so came before the node's. */
+  @Test
+  void aFullTunnelOfWgQuickThatStartsLaterCatchesNoReply() throws Exception {
+    List<PortConfig> ports = List.of(port("tcp", 8080, 80), port("udp", 5353, 53));
+    publish(ports, Map.of());
+    String before = b.host.run("ip rule | sort");
+    for (MeshNode node : List.of(a, b)) {
+      node.host.run(
+          """
+          echo 1 > /proc/sys/net/ipv4/conf/all/src_valid_mark
+          ip link add wg0 up type veth peer name nowhere; ip link set nowhere up
+          for version in -4 -6; do
+            ip $version route add default dev wg0 table 51820
+            ip $version rule add not fwmark 51820 table 51820
+            ip $version rule add table main suppress_prefixlength 0
+          done
+          iptables -t mangle -A PREROUTING -p udp -j CONNMARK --restore-mark
+          """);
+    }
+    publish(ports, Map.of());
+
+    assertServed();
+    assertThat(heard(client, A, 5353, udp(task, "0.0.0.0", 53))).isEqualTo(CLIENT);
+    b.host.run("ip rule del table 51820; ip rule del table main suppress_prefixlength 0");
+    publish(ports, Map.of());
+    assertThat(b.host.run("ip rule | sort")).isEqualTo(before);
+  }
+
+  @Test
+  void theNodeOfATaskNeedsNoRouteToTheClient() throws Exception {
+    client.run("ip addr add 203.0.113.9/32 dev lan");
+    client.run("ip route add " + A + " dev lan src 203.0.113.9");
+    a.host.run("ip route add default via " + CLIENT);
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+    assertThat(seen(client, A, 8080, task, 80)).isEqualTo("203.0.113.9");
+  }
+
+  @Test
+  void aHostThatGuardsLinkLocalAddressesReachesItsOwnPorts() throws Exception {
+    a.host.run("iptables -A OUTPUT -d 169.254.0.0/16 -p tcp -j REJECT");
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+    assertServed();
+    a.leave();
+    assertThat(a.host.run("iptables -S")).doesNotContain("skep");
+  }
+
   /** The caller on a has the address of the task on b, and no node has been told of it. */
   @Test
   void containersAndHostsReachPublishedPorts() throws Exception {
@@ -276,6 +355,10 @@ final class MeshPacketsTest {
             while ip rule del pref 100 2>/dev/null; do :; done
             ip neigh add 169.254.127.254 lladdr 02:00:00:00:00:01 dev vxm nud permanent
             ip rule add pref 100 fwmark 0x10000/0x10000 lookup 10000
+            ip addr add 169.254.64.2/18 dev vxm
+            ip rule add pref 99 iif vxm lookup main
+            nft flush chain inet skep replies
+            nft add rule inet skep replies ct mark != 0 meta mark set ct mark
             ip route add default via 169.254.127.254 dev vxm table 10000
             nft -f - <<'END'
             table netdev skep { chain replies { type filter hook egress device "vxm" priority 0;
@@ -294,6 +377,6 @@ final class MeshPacketsTest {
       assertThat(caller.getInputStream().read()).isEqualTo(7);
     }
     assertThat(b.host.run("nft list tables; ip rule; ip route show table all; ip neigh"))
-        .doesNotContain("netdev", "10000", "169.254.127.254");
+        .doesNotContain("netdev", "10000", "169.254.127.254", "169.254.64.0/18 dev");
   }
 }

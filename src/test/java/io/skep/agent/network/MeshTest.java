@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.agent.engine.NetworkedContainer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The size of the mesh's rules, and its passages through the firewall. */
@@ -40,6 +41,14 @@ final class MeshTest {
         .containsExactly(
             "iptables -w -I DOCKER-USER 3 -i ov4097 -o ov4097" + comment,
             "iptables -w -D DOCKER-USER -i ov4096 -o ov4096" + comment);
+  }
+
+  @Test
+  void noNodeHasAnAddressOfACloudsServicesOrOfAnotherNode() {
+    assertThat(IntStream.range(1, MeshAddresses.NODES).mapToObj(MeshAddresses::tunnel))
+        .doesNotHaveDuplicates()
+        .noneMatch(address -> address.matches("169\\.254\\.(169|170)\\..*"))
+        .startsWith("169.254.128.1");
   }
 
   @Test
