@@ -64,6 +64,13 @@ public interface ContainerNetworks extends AutoCloseable {
   void update(NetworkUpdate update);
 
   /**
+   * Waits until the managers have told this node its networks, as after a start of the daemon.
+   *
+   * @throws io.skep.agent.engine.EngineException (unavailable) if this takes too long
+   */
+  default void awaitNews() {}
+
+  /**
    * Waits until the containers that run now can reach all others. Called before a container starts
    * and again after it.
    *

@@ -198,6 +198,7 @@ final class TaskWork {
       }
       boolean connected = isConnected(task);
       if (connected) {
+        networks.awaitNews();
         networks.settle();
       }
       try {

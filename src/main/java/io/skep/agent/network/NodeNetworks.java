@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerNetworks;
+import io.skep.agent.ContainerNetworks.InLine;
 import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.agent.ContainerProcesses.Seen;
 import io.skep.agent.engine.Engine;
@@ -130,6 +131,11 @@ public final class NodeNetworks implements ContainerNetworks {
     } catch (EngineException e) {
       LOG.debug("network {} stays on the engine for now", network, e);
     }
+  }
+
+  @Override
+  public void awaitNews() {
+    rounds.awaitState(state -> state.nodes().containsKey(self.value()));
   }
 
   @Override
