@@ -127,7 +127,7 @@ final class NetworkFaultsTest {
     assertThat(check().out().lines().skip(1))
         .hasSize(2)
         .allMatch(line -> line.matches(row(0, 1, ".*").replace("path0", "path[02]")))
-        .allMatch(line -> line.contains("--opt com.docker.network.driver.mtu=1350"));
+        .allMatch(line -> line.contains("--opt com.docker.network.driver.mtu=1400"));
   }
 
   /**

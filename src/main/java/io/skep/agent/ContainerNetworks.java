@@ -129,6 +129,14 @@ public interface ContainerNetworks extends AutoCloseable {
    */
   Optional<String> tunnelKey();
 
+  /**
+   * The MTU of the device by which this host sends from an address; empty if it is the usual one or
+   * larger.
+   */
+  default Optional<Integer> mtuAt(String address) {
+    return Optional.empty();
+  }
+
   /** How many settings that somebody else had changed were corrected since the start. */
   long repairs();
 

@@ -12,6 +12,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskRejection.NoAddressLeft;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
@@ -21,9 +22,11 @@ import io.skep.model.TaskId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.address.ContainerEndpoint;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.HostRoute;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -152,8 +155,17 @@ final class AddressReservations {
             view.shared()
                 .addresses()
                 .allocate(create.spec(), view.cluster(), routes(view))
+                .map(allocation -> allocation.withHostMtu(hostMtu(view)))
                 .orElse(null))
         : command;
+  }
+
+  private static int hostMtu(SwarmView view) {
+    return view.allows(Feature.HOST_MTU)
+        ? view.nodes().values().stream()
+            .mapToInt(node -> NodeDescription.mtu(node.value().description()))
+            .reduce(NetworkMtu.USUAL, Math::min)
+        : 0;
   }
 
   /** None while the swarm can go back to Skep 0.1.0, which derives subnets without them. */

@@ -5,6 +5,7 @@ import io.skep.entity.network.Network;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.ObservedContainer;
@@ -120,8 +121,12 @@ public final class NetworkFeed {
           parts.add(id, service(before, service), service(after, service), parts.services::add);
         }
         case TASK -> tasks.add(new TaskId(id));
-        case SWARM,
-            SECRET,
+        case SWARM -> {
+          if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
+            after.nodes().keySet().forEach(each -> node(after, each).ifPresent(parts.nodes::add));
+          }
+        }
+        case SECRET,
             CONFIG,
             VOLUME,
             SUBSCRIPTION,
@@ -205,7 +210,8 @@ public final class NetworkFeed {
             number.get(),
             node.isDown() || apart,
             text(description == null ? null : description.tunnelKey()),
-            node.isOutOfReach()));
+            node.isOutOfReach(),
+            view.allows(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
   }
 
   /** Writes an IPv6 address as the kernel does; empty for one that only its own host can use. */
@@ -237,7 +243,8 @@ public final class NetworkFeed {
             addresses.pools(),
             network.spec().internal(),
             network.spec().ingress(),
-            Objects.requireNonNullElse(network.spec().options(), Map.of())));
+            Objects.requireNonNullElse(network.spec().options(), Map.of()),
+            addresses.hostMtu()));
   }
 
   private static Optional<ServiceEndpoint> service(SwarmView view, ServiceId id) {

@@ -1,5 +1,7 @@
 package io.skep.model;
 
+import io.skep.model.Rejection.Code;
+
 /**
  * What needs a format above the first. Code asks a view whether it allows a feature, or a node's
  * release whether it supports one, and compares no numbers. The table in {@code docs/upgrading.md}
@@ -46,7 +48,12 @@ public enum Feature {
   HOST_CHECKS(3, "checking a host's network settings", "only upgraded nodes are checked"),
   NODE_CONDITIONS(4, "a condition of a node", "only the node shows it, and still gets tasks"),
   /** The firewall of an earlier node may call the probed port closed. */
-  TASK_PROBES(4, "asking an absent node for its tasks", "only upgraded nodes are asked");
+  TASK_PROBES(4, "asking an absent node for its tasks", "only upgraded nodes are asked"),
+  /** Containers with different MTUs would lose each other's large packets. */
+  HOST_MTU(
+      4,
+      "following the MTU of the hosts",
+      "networks assume 1500, and the MTU option of a new one is that of its containers");
 
   private final int format;
   private final String title;

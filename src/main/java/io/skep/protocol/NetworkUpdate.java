@@ -57,6 +57,7 @@ public record NetworkUpdate(
    * @param tunnelKey its public key for WireGuard, in base64; empty if it cannot take part in
    *     encrypted networks
    * @param silent whether it has stopped answering, but is not down yet
+   * @param mtu that of the device with its address, at most the usual one; 0 before format 4
    */
   public record Peer(
       String id,
@@ -65,10 +66,23 @@ public record NetworkUpdate(
       int number,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean down,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String tunnelKey,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean silent) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean silent,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int mtu) {
     /** Takes an absent key as none. */
     public Peer {
       tunnelKey = Objects.requireNonNullElse(tunnelKey, "");
+    }
+
+    /** A node that tells no MTU. */
+    public Peer(
+        String id,
+        String name,
+        String address,
+        int number,
+        boolean down,
+        String tunnelKey,
+        boolean silent) {
+      this(id, name, address, number, down, tunnelKey, silent, 0);
     }
 
     /** A node that is not silent. */

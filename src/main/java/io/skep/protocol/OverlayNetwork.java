@@ -15,6 +15,7 @@ import java.util.Map;
  * @param internal whether its containers have no way out of the swarm through it
  * @param ingress whether it is the network of the routing mesh
  * @param options the driver options
+ * @param hostMtu the smallest MTU of the hosts when it was created; 0 if that was before format 4
  */
 public record OverlayNetwork(
     String id,
@@ -23,11 +24,24 @@ public record OverlayNetwork(
     List<IpamPool> pools,
     boolean internal,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ingress,
-    Map<String, String> options) {
+    Map<String, String> options,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int hostMtu) {
   /** Copies the collections. */
   public OverlayNetwork {
     pools = List.copyOf(pools);
     options = Immutable.sortedOrEmpty(options);
+  }
+
+  /** A network from before format 4. */
+  public OverlayNetwork(
+      String id,
+      String name,
+      long vxlan,
+      List<IpamPool> pools,
+      boolean internal,
+      boolean ingress,
+      Map<String, String> options) {
+    this(id, name, vxlan, pools, internal, ingress, options, 0);
   }
 
   /**

@@ -119,7 +119,7 @@ public record AddressAllocations(
     List<Long> own =
         decided.vxlans().stream().filter(vxlan -> !spec.askedVxlans().contains(vxlan)).toList();
     return new AddressAllocations(
-        networks.plus(id, new NetworkAddresses(subnets, decided.vxlans(), ipv6)),
+        networks.plus(id, new NetworkAddresses(subnets, decided.vxlans(), ipv6, decided.hostMtu())),
         services,
         cut ? subnets.getFirst().block().last() : lastCut,
         own.isEmpty() ? lastVxlan : own.getLast(),
@@ -144,7 +144,7 @@ public record AddressAllocations(
     }
     long vxlan = lastVxlan + 1;
     return new AddressAllocations(
-        networks.plus(id, new NetworkAddresses(subnets, List.of(vxlan), List.of())),
+        networks.plus(id, new NetworkAddresses(subnets, List.of(vxlan), List.of(), 0)),
         services,
         cut.map(Ipv4Block::last).orElse(lastCut),
         vxlan,

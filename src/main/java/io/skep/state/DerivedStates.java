@@ -65,7 +65,8 @@ public final class DerivedStates {
         id,
         network.subnets().stream().map(DerivedStates::subnet).toList(),
         network.vxlans(),
-        network.ipv6());
+        network.ipv6(),
+        network.hostMtu());
   }
 
   private static DerivedState.Subnet subnet(Subnet subnet) {
@@ -97,7 +98,8 @@ public final class DerivedStates {
     for (DerivedState.Network each : derived.networks()) {
       List<Subnet> subnets = each.subnets().stream().map(DerivedStates::subnet).toList();
       networks =
-          networks.plus(each.id(), new NetworkAddresses(subnets, each.vxlans(), each.ipv6()));
+          networks.plus(
+              each.id(), new NetworkAddresses(subnets, each.vxlans(), each.ipv6(), each.hostMtu()));
     }
     PMap<ServiceId, ServiceAddresses> services = HashTreePMap.empty();
     for (Map.Entry<String, ServiceAddresses> each : derived.services().entrySet()) {

@@ -14,8 +14,10 @@ import java.util.function.Predicate;
  * @param subnets its IPv4 subnets
  * @param vxlans the VXLAN network identifiers as the API shows them, one for each subnet
  * @param ipv6 its IPv6 subnets, each with a gateway
+ * @param hostMtu see {@link io.skep.model.address.NetworkAllocation}
  */
-public record NetworkAddresses(List<Subnet> subnets, List<Long> vxlans, List<IpamPool> ipv6) {
+public record NetworkAddresses(
+    List<Subnet> subnets, List<Long> vxlans, List<IpamPool> ipv6, int hostMtu) {
   /** Copies the lists. */
   public NetworkAddresses {
     subnets = List.copyOf(subnets);
@@ -80,14 +82,17 @@ public record NetworkAddresses(List<Subnet> subnets, List<Long> vxlans, List<Ipa
   private NetworkAddresses with(int position, Subnet next) {
     List<Subnet> all = new ArrayList<>(subnets);
     all.set(position, next);
-    return new NetworkAddresses(all, vxlans, ipv6);
+    return new NetworkAddresses(all, vxlans, ipv6, hostMtu);
   }
 
   /** Releases an address. */
   NetworkAddresses without(String cidr, Instant now) {
     long address = number(cidr);
     return new NetworkAddresses(
-        subnets.stream().map(subnet -> subnet.without(address, now)).toList(), vxlans, ipv6);
+        subnets.stream().map(subnet -> subnet.without(address, now)).toList(),
+        vxlans,
+        ipv6,
+        hostMtu);
   }
 
   private static long number(String cidr) {

@@ -62,6 +62,7 @@ final class UpgradingPageTest {
       case LAST_OUTPUT -> "last-output.md";
       case PULLS_AHEAD -> "updates.md#images-are-pulled-ahead";
       case USAGE -> "usage.md";
+      case HOST_MTU -> "networking.md#mtu";
       case HOST_CHECKS -> "firewalls.md";
       case NODE_CONDITIONS -> "node-failures.md#when-a-node-is-sick";
       case TASK_PROBES -> "node-failures.md";

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
@@ -39,7 +41,8 @@ final class OverlayJson {
     }
     boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.ofIpv4());
     ObjectNode options = body.withObject("/Options");
-    options.put(OverlayNames.MTU, "" + OverlayNames.mtu(network));
+    // The node corrects it in each container if the hosts have changed since.
+    options.put(NetworkMtu.OPTION, "" + new PacketSizes(network.hostMtu(), false).inside(network));
     options.put("com.docker.network.bridge.inhibit_ipv4", "true");
     if (ipv6 && recent) {
       options.put("com.docker.network.bridge.gateway_mode_ipv6", "isolated");

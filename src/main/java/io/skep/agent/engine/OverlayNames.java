@@ -16,8 +16,6 @@ import java.util.Objects;
 
 /** Names, addresses and sizes that the engine and the kernel must agree on. */
 public final class OverlayNames {
-  /** The driver option for the largest packet, in bytes. */
-  public static final String MTU = "com.docker.network.driver.mtu";
 
   /** The driver option for the name of a bridge. */
   public static final String BRIDGE = "com.docker.network.bridge.name";
@@ -39,12 +37,6 @@ public final class OverlayNames {
 
   /** Where containers find the name server if their overlay network has an address on the host. */
   public static final String NAME_SERVER = "169.254.53.53";
-
-  /** An Ethernet frame without the 50 bytes that VXLAN adds to it, as in Docker. */
-  private static final int DEFAULT_MTU = 1450;
-
-  /** The same without the 80 bytes that WireGuard adds. */
-  private static final int ENCRYPTED_MTU = 1370;
 
   private static final List<Path> IPV6_OFF =
       List.of(
@@ -137,13 +129,6 @@ public final class OverlayNames {
         .map(pool -> String.valueOf(pool.gateway()))
         .findFirst()
         .orElse(NAME_SERVER);
-  }
-
-  /** The size of the largest packet in this network, in bytes. */
-  public static int mtu(OverlayNetwork network) {
-    String asked = network.options().getOrDefault(MTU, "");
-    int usual = network.isEncrypted() ? ENCRYPTED_MTU : DEFAULT_MTU;
-    return asked.matches("[0-9]{3,5}") ? Integer.parseInt(asked) : usual;
   }
 
   /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */

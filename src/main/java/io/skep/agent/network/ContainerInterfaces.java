@@ -4,6 +4,7 @@ import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.Address;
 import io.skep.agent.netlink.LinkChanges;
 import io.skep.agent.netlink.Links;
@@ -14,7 +15,10 @@ import io.skep.agent.netlink.RoutingRule;
 import io.skep.model.spec.IpBlock;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Corrects what the engine leaves open in a container that has just started.
  *
- * @param overlays its IPv4 addresses in overlay networks
+ * @param overlays the MTU at each of its IPv4 addresses in overlay networks; 0 if it is not known
  * @param deadEnds the gateways to which older engines give even a closed container a default route
  * @param outer its IPv4 address in a bridge of the routing mesh; empty for none
  * @param router the host's address there, if the container has overlay networks too: a client of a
@@ -32,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * @param outbound whether it reaches the outside over IPv6
  */
 record ContainerInterfaces(
-    Set<String> overlays,
+    Map<String, Integer> overlays,
     Set<String> deadEnds,
     String outer,
     String router,
@@ -49,13 +53,15 @@ record ContainerInterfaces(
   /** Comes before the engine's default route. */
   private static final int METRIC6 = 512;
 
-  static ContainerInterfaces of(NetworkedContainer container, NetworkState state, Links host) {
+  static ContainerInterfaces of(
+      NetworkedContainer container, NetworkState state, PacketSizes sizes, Links host) {
     String outer = container.addresses().getOrDefault(NetworkEngine.MESH, "");
-    Set<String> overlays = new HashSet<>();
+    Map<String, Integer> overlays = new HashMap<>();
     Set<String> deadEnds = new HashSet<>();
     for (String id : Overlays.of(container)) {
-      overlays.add(container.addresses().getOrDefault(id, ""));
       OverlayNetwork network = state.networks().get(id);
+      overlays.put(
+          container.addresses().getOrDefault(id, ""), network == null ? 0 : sizes.inside(network));
       if (outer.isEmpty() && network != null && !Gateways.isOnHost(network, host)) {
         deadEnds.add(OverlayNames.gateway(network));
       }
@@ -91,7 +97,7 @@ record ContainerInterfaces(
     Repairs steps = new Repairs();
     try (Netlink kernel = Netlink.open(pid, Netlink.ROUTE)) {
       Links devices = Links.read(kernel);
-      for (String address : overlays) {
+      for (String address : overlays.keySet()) {
         devices
             .with(address)
             .ifPresent(device -> steps.attempt(address, () -> overlay(kernel, device, address)));
@@ -114,10 +120,22 @@ record ContainerInterfaces(
     }
   }
 
-  private static void overlay(Netlink kernel, Link device, String address) throws IOException {
+  private void overlay(Netlink kernel, Link device, String address) throws IOException {
     if (!device.mac().equals(OverlayNames.mac(address))) {
       // Older clients cannot tell a newer engine the hardware address of an endpoint.
       kernel.change(LinkChanges.mac(device.index(), OverlayNames.mac(address)));
+    }
+    int mtu = overlays.getOrDefault(address, 0);
+    if (mtu == 0 || device.mtu() == mtu) {
+      return;
+    }
+    try (Netlink host = Netlink.open(0, Netlink.ROUTE)) {
+      // If the host's end has the MTU, the container has chosen another one by itself.
+      Optional<Link> port = Links.read(host).numbered(device.peer());
+      if (port.filter(end -> end.peer() == device.index() && end.mtu() != mtu).isPresent()) {
+        kernel.change(LinkChanges.mtu(device.index(), mtu));
+        host.change(LinkChanges.mtu(device.peer(), mtu));
+      }
     }
   }
 

@@ -86,7 +86,7 @@ final class DeviceAlignment {
 
   private void create(VxlanDevice device, int port) throws IOException {
     boolean bridged = !device.master().isEmpty();
-    NewLink link = new NewLink(device.name(), device.mac(), device.mtu(), 0);
+    NewLink link = new NewLink(device.name(), device.mac(), device.deviceMtu(), 0);
     kernel.change(LinkChanges.addVxlan(link, device.vxlan(port), bridged));
     int index = Links.index(kernel, device.name());
     // Marked at once: if its bridge has just gone, the next step fails, and it must be found again.
@@ -103,7 +103,7 @@ final class DeviceAlignment {
   }
 
   private void correct(VxlanDevice device, Link there) {
-    common(kernel, repairs, there, device.mtu(), device.addresses());
+    common(kernel, repairs, there, device.deviceMtu(), device.addresses());
   }
 
   /** Gives any device of this node its MTU and its addresses, and sets it up. */

@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.Address;
 import io.skep.agent.netlink.LinkChanges;
 import io.skep.agent.netlink.LinkChanges.NewLink;
@@ -54,17 +55,23 @@ final class GatewayAlignment {
    *
    * @throws IllegalStateException with the words of the kernel if something failed
    */
-  static List<String> align(Gateways wanted, Links host) throws IOException {
-    Repairs first = attempt(wanted, host);
+  static List<String> align(Gateways wanted, PacketSizes sizes, Links host) throws IOException {
+    Repairs first = attempt(wanted, sizes, host);
     // The engine may just have removed a bridge.
-    String errors = first.errors().isEmpty() ? "" : attempt(wanted, Links.read(0)).errors();
+    String errors = first.errors().isEmpty() ? "" : attempt(wanted, sizes, Links.read(0)).errors();
     if (!errors.isEmpty()) {
       throw new IllegalStateException(errors);
     }
     return first.differences();
   }
 
-  private static Repairs attempt(Gateways wanted, Links host) throws IOException {
+  /** Removes the gateways from all bridges. */
+  static void removeAll(Links host) throws IOException {
+    var _ = align(Gateways.NONE, NetworkState.NONE.sizes(), host);
+  }
+
+  private static Repairs attempt(Gateways wanted, PacketSizes sizes, Links host)
+      throws IOException {
     Repairs repairs = new Repairs();
     try (Netlink outside = Netlink.open(0, Netlink.ROUTE);
         Netlink inside = Netlink.open(wanted.pid(), Netlink.ROUTE)) {
@@ -78,7 +85,9 @@ final class GatewayAlignment {
                 bridge ->
                     repairs.attempt(
                         "the gateway in " + bridge.name(),
-                        () -> alignment.network(network, bridge, host, gateways)));
+                        () ->
+                            alignment.network(
+                                network, sizes.inside(network), bridge, host, gateways)));
       }
       for (Link device : host.byName().values()) {
         if (Gateways.isPort(device.name()) && !ports.contains(device.name())) {
@@ -91,11 +100,11 @@ final class GatewayAlignment {
     return repairs;
   }
 
-  private void network(OverlayNetwork network, Link bridge, Links host, Links gateways)
+  private void network(OverlayNetwork network, int mtu, Link bridge, Links host, Links gateways)
       throws IOException {
     silence(bridge);
     String port = Gateways.port(network);
-    int mtu = OverlayNames.mtu(network);
+
     Link outer = host.named(port).orElse(null);
     Link inner = gateways.named(bridge.name()).orElse(null);
     if (outer == null || inner == null || inner.peer() != outer.index()) {

@@ -55,8 +55,21 @@ record HostDevices(List<Device> all, String outer) {
     return new HostDevices(all, outer(links).map(Link::name).orElse(""));
   }
 
+  /**
+   * The device by which the host sends from an address. Behind NAT, or if the address is on the
+   * loopback device, it is that of the default route.
+   */
+  static Optional<Link> sending(String address) throws IOException {
+    Links links = Links.read(0);
+    Optional<Link> own =
+        NamedClients.literal(address)
+            .flatMap(links::with)
+            .filter(link -> !link.name().equals("lo"));
+    return own.isPresent() || address.startsWith("127.") ? own : outer(links);
+  }
+
   /** The device with the default route. */
-  static Optional<Link> outer(Links links) throws IOException {
+  private static Optional<Link> outer(Links links) throws IOException {
     return Route.first(MOST_ROUTES).stream()
         .filter(route -> route.table() == Route.MAIN && route.to().length() == 0)
         .findFirst()

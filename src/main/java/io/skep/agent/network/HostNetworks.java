@@ -79,7 +79,7 @@ final class HostNetworks implements Closeable {
     if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
       return List.of();
     }
-    List<String> differences = write(wanted, layout.host(), now.port(), look);
+    List<String> differences = write(wanted, layout.host(), now, look);
     boolean repaired = !differences.isEmpty() && wanted.equals(before);
     before = wanted;
     monitor(!wanted.equals(WantedNetworks.NONE));
@@ -102,10 +102,11 @@ final class HostNetworks implements Closeable {
     standIn.watch(processes);
   }
 
-  private List<String> write(WantedNetworks wanted, Links host, int port, boolean look)
+  private List<String> write(WantedNetworks wanted, Links host, NetworkState state, boolean look)
       throws InterruptedException, IOException {
-    List<String> differences = new ArrayList<>(GatewayAlignment.align(wanted.gateways(), host));
-    differences.addAll(kernel.align(wanted, before, keys, port, look));
+    List<String> differences =
+        new ArrayList<>(GatewayAlignment.align(wanted.gateways(), state.sizes(), host));
+    differences.addAll(kernel.align(wanted, before, keys, state.port(), look));
     if (wanted.gateways().pid() == 0 && (before == null || before.gateways().pid() != 0)) {
       GatewayNamespace.end();
     }
@@ -139,7 +140,7 @@ final class HostNetworks implements Closeable {
     if (last.networks().stream()
         .noneMatch(each -> host.named(OverlayNames.bridge(each.vxlan())).isPresent())) {
       new Shortcuts().align(Gateways.NONE, Map.of(), false);
-      GatewayAlignment.align(Gateways.NONE, host);
+      GatewayAlignment.removeAll(host);
       GatewayNamespace.end();
     }
   }
@@ -153,7 +154,7 @@ final class HostNetworks implements Closeable {
     standIn.dismiss();
     StandIn.relieve();
     before = null;
-    write(WantedNetworks.NONE, Links.read(0), 0, true);
+    write(WantedNetworks.NONE, Links.read(0), NetworkState.NONE, true);
     new Shell().run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));
   }
 

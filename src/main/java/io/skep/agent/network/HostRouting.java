@@ -104,6 +104,7 @@ final class HostRouting {
   }
 
   private void mesh(VxlanDevice mesh, int device, boolean ipv6, int priority) {
+    int mtu = ipv6 || mesh.mtu() == mesh.deviceMtu() ? 0 : mesh.mtu();
     for (String neighbour : mesh.neighbours().keySet()) {
       if (neighbour.contains(":") != ipv6) {
         continue;
@@ -111,7 +112,7 @@ final class HostRouting {
       int node = MeshAddresses.node(neighbour).orElseThrow();
       int group = node / GROUP;
       int place = group == 0 ? priority : GROUP_RULES + group;
-      wanted.add(Route.of(TABLES, Address.of(neighbour), device, ""));
+      wanted.add(Route.of(TABLES, Address.of(neighbour), device, "").withMtu(mtu));
       wanted.add(
           RoutingRule.to(priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.BLOCK, TABLES));
       // A packet from another node has the mark too, as has the search for the way back of a reply.
@@ -119,7 +120,7 @@ final class HostRouting {
           RoutingRule.marked(
                   ipv6, priority - 1, MeshAddresses.MARK, -MeshAddresses.NODES, Route.MAIN)
               .arrivingBy(MeshAddresses.DEVICE));
-      wanted.add(Route.of(TABLES + node, Address.any(ipv6), device, neighbour));
+      wanted.add(Route.of(TABLES + node, Address.any(ipv6), device, neighbour).withMtu(mtu));
       wanted.add(RoutingRule.marked(ipv6, place, MeshAddresses.MARK | node, -1, TABLES + node));
       if (group > 0) {
         int first = MeshAddresses.MARK | (group * GROUP);

@@ -55,7 +55,8 @@ record Losses(Set<String> tasks, Set<String> nodes) {
                     node.number(),
                     node.down(),
                     node.tunnelKey(),
-                    true));
+                    true,
+                    node.mtu()));
       }
     }
     return new NetworkState(

@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.Address;
 import io.skep.agent.network.MeshTranslation.Destinations;
 import io.skep.model.address.PublishScope;
@@ -33,9 +34,6 @@ import java.util.stream.Stream;
 final class Mesh {
   /** The table of the routing mesh on the host. */
   static final String TABLE = "inet skep";
-
-  /** The size of the largest packet between nodes, in bytes. */
-  private static final int MTU = 1450;
 
   private final Endpoints endpoints;
   private final Peer self;
@@ -151,10 +149,12 @@ final class Mesh {
   }
 
   private int mtu() {
-    if (encrypted) {
-      return MTU - Tunnel.OVERHEAD;
-    }
-    return self.address().contains(":") ? MTU - 20 : MTU; // The outer header is larger.
+    PacketSizes sizes = endpoints.state().sizes();
+    return endpoints.state().networks().values().stream()
+        .filter(OverlayNetwork::ingress)
+        .mapToInt(sizes::inside)
+        .findFirst()
+        .orElse(sizes.between() - sizes.overhead());
   }
 
   private List<Peer> others() {

@@ -111,15 +111,22 @@ final class MeshHooks {
       }
       """;
 
-  /** The engine knows nothing of IPv6 in the bridges, and so does not isolate them. */
+  /**
+   * The bridges have an MTU of 1500 on any host, so connections through them are told what fits.
+   * The engine knows nothing of IPv6 in the bridges, and so does not isolate them.
+   */
   private static final String GUARDS =
       """
       chain guard_forward { type filter hook forward priority -10;
       iifname "TUNNEL" drop
       oifname "MESH" ct status & dnat == 0 drop
       oifname "MESH" meta mark set meta mark & INSIDE
-      oifname "MESH" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
+      tcp flags & (syn|rst) == syn jump fit
       meta nfproto ipv6 ct status & dnat == 0 jump guard_ipv6
+      }
+      chain fit {
+      oifname "MESH" tcp option maxseg size set rt mtu
+      iifname { "MESH", BRIDGES } tcp option maxseg size set rt mtu
       }
       chain guard_ipv6 {
       ct state new oifname { BRIDGES } ip6 daddr { SUBNETS } drop

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.PacketSizes;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
@@ -80,6 +81,10 @@ record NetworkState(
     TaskEndpoint known = tasks.get(task);
     ServiceEndpoint service = known == null ? null : services.get(known.service());
     return service != null && !service.ports().isEmpty();
+  }
+
+  PacketSizes sizes() {
+    return PacketSizes.of(nodes.values());
   }
 
   Optional<Peer> node(String id) {

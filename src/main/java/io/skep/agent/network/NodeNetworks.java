@@ -8,7 +8,9 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.netlink.Links.Link;
 import io.skep.model.NodeId;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -202,6 +204,16 @@ public final class NodeNetworks implements ContainerNetworks {
   @Override
   public Optional<String> tunnelKey() {
     return Optional.of(keys.open()).filter(key -> !key.isEmpty());
+  }
+
+  @Override
+  public Optional<Integer> mtuAt(String address) {
+    try {
+      return HostDevices.sending(address).map(Link::mtu).filter(mtu -> mtu < NetworkMtu.USUAL);
+    } catch (IOException e) {
+      LOG.debug("cannot find the device with the address {}", address, e);
+      return Optional.empty();
+    }
   }
 
   private void watch() {

@@ -38,7 +38,12 @@ final class Overlays {
    * @param gateway whether the gateway answers for virtual IPs
    */
   static VxlanDevice device(
-      NetworkState state, Peer self, String local, OverlayNetwork network, boolean gateway) {
+      NetworkState state,
+      Peer self,
+      String local,
+      OverlayNetwork network,
+      int mtu,
+      boolean gateway) {
     Map<String, String> remotes = new HashMap<>();
     Map<String, String> neighbours = new HashMap<>();
     boolean hasIpv6 =
@@ -70,7 +75,7 @@ final class Overlays {
         OverlayNames.device(network.vxlan()),
         network.vxlan(),
         local,
-        OverlayNames.mtu(network),
+        mtu,
         OverlayNames.bridge(network.vxlan()),
         "",
         Set.of(),

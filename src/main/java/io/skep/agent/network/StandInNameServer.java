@@ -59,7 +59,7 @@ public final class StandInNameServer {
         Thread.sleep(LOOK_MILLIS);
       }
     }
-    GatewayAlignment.align(Gateways.NONE, Links.read(0));
+    GatewayAlignment.removeAll(Links.read(0));
     GatewayNamespace.end();
   }
 

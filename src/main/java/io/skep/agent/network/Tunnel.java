@@ -16,15 +16,13 @@ import java.util.TreeMap;
  * @param keepAlive whether to send packets regularly, so that a NAT before this node stays open
  * @param remotes the other nodes, by public key
  */
-record Tunnel(String address, int port, boolean keepAlive, SortedMap<String, Remote> remotes) {
+record Tunnel(
+    String address, int port, int mtu, boolean keepAlive, SortedMap<String, Remote> remotes) {
   /** The device on each node. */
   static final String DEVICE = "skepwg";
 
-  /** The bytes of a packet that WireGuard needs for itself, over IPv6 too. */
-  static final int OVERHEAD = 80;
-
   /** No tunnel. */
-  static final Tunnel NONE = new Tunnel("", 0, false, new TreeMap<>());
+  static final Tunnel NONE = new Tunnel("", 0, 0, false, new TreeMap<>());
 
   /**
    * Another node.
@@ -40,7 +38,7 @@ record Tunnel(String address, int port, boolean keepAlive, SortedMap<String, Rem
    * @param vxlanPort the UDP port of overlay networks
    * @param keepAlive whether a NAT is before this node
    */
-  static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, boolean keepAlive) {
+  static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, int mtu, boolean keepAlive) {
     int port = OverlayNames.tunnelPort(vxlanPort);
     SortedMap<String, Remote> remotes = new TreeMap<>();
     for (Peer peer : nodes) {
@@ -49,7 +47,7 @@ record Tunnel(String address, int port, boolean keepAlive, SortedMap<String, Rem
         remotes.put(peer.tunnelKey(), new Remote(underlay(peer, true), host + ":" + port));
       }
     }
-    return new Tunnel(MeshAddresses.tunnel(self.number()), port, keepAlive, remotes);
+    return new Tunnel(MeshAddresses.tunnel(self.number()), port, mtu, keepAlive, remotes);
   }
 
   /** Whether the routing mesh is encrypted, as its network is. */

@@ -17,7 +17,6 @@ import java.util.Set;
 
 /** Compares the kernel's WireGuard device with the wanted tunnel. */
 final class TunnelAlignment {
-  private static final int MTU = 1500 - Tunnel.OVERHEAD;
 
   private final Tunnel wanted;
   private final TunnelKeys keys;
@@ -58,7 +57,8 @@ final class TunnelAlignment {
     }
     List<String> is = shell.run("wg show " + Tunnel.DEVICE + " dump").text().lines().toList();
     repairs.run(corrections(is, wanted, before, keys));
-    DeviceAlignment.common(kernel, repairs, there, MTU, Set.of(Address.of(wanted.address())));
+    DeviceAlignment.common(
+        kernel, repairs, there, wanted.mtu(), Set.of(Address.of(wanted.address())));
   }
 
   /** Makes the device, and returns whether the kernel has WireGuard. */

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.Address;
 import io.skep.agent.netlink.Links;
 import io.skep.agent.netlink.Links.Link;
@@ -39,6 +40,11 @@ record VxlanDevice(
 
   boolean hasIpv6() {
     return addresses.stream().anyMatch(Address::isIpv6);
+  }
+
+  /** The MTU of the device itself. If IPv6 needs more than passes, the routes of IPv4 say less. */
+  int deviceMtu() {
+    return hasIpv6() ? Math.max(mtu, PacketSizes.LEAST_FOR_IPV6) : mtu;
   }
 
   Links.Vxlan vxlan(int port) {

@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.network.KernelReading.TablePlace;
 import io.skep.agent.network.Mesh.PublishedPort;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -73,10 +75,17 @@ record WantedNetworks(
     Gateways gateways = layout.gateways();
     List<VxlanDevice> devices = new ArrayList<>();
     String inTunnel = MeshAddresses.tunnel(self.number());
+    PacketSizes sizes = state.sizes();
     for (OverlayNetwork network : networks) {
       String from = network.isEncrypted() ? inTunnel : local;
       devices.add(
-          Overlays.device(state, self, from, network, gateways.networks().contains(network)));
+          Overlays.device(
+              state,
+              self,
+              from,
+              network,
+              sizes.inside(network),
+              gateways.networks().contains(network)));
     }
     Map<TablePlace, Ruleset> tables = new LinkedHashMap<>();
     boolean published = !Mesh.ports(state).isEmpty();
@@ -110,13 +119,19 @@ record WantedNetworks(
       if (!joined.isEmpty() || !rules.isEmpty()) {
         tables.put(place, virtualIps.ofContainer(joined, rules));
       }
-      interfaces.put(container.pid(), ContainerInterfaces.of(container, state, layout.host()));
+      interfaces.put(
+          container.pid(), ContainerInterfaces.of(container, state, sizes, layout.host()));
     }
-    boolean encrypted =
-        (published && meshEncrypted) || networks.stream().anyMatch(OverlayNetwork::isEncrypted);
+    OptionalInt encrypted =
+        state.networks().values().stream()
+            .filter(network -> network.ingress() ? published : networks.contains(network))
+            .filter(OverlayNetwork::isEncrypted)
+            .mapToInt(network -> sizes.between(network) - PacketSizes.WIREGUARD)
+            .max();
     Tunnel tunnel =
-        encrypted && !self.tunnelKey().isEmpty()
-            ? Tunnel.of(state.nodes().values(), self, state.port(), local.isEmpty())
+        encrypted.isPresent() && !self.tunnelKey().isEmpty()
+            ? Tunnel.of(
+                state.nodes().values(), self, state.port(), encrypted.getAsInt(), local.isEmpty())
             : Tunnel.NONE;
     return new WantedNetworks(
         tunnel,

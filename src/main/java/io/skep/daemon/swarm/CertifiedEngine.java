@@ -17,6 +17,7 @@ import io.skep.model.Release;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.node.SwarmState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class CertifiedEngine implements Engine {
   private final Engine engine;
   private final Credentials credentials;
-  private final @Nullable String dataPath;
+  private final SwarmState state;
   private final ContainerNetworks networks;
   private final NodeImages images;
   private volatile @Nullable EngineWatcher watcher;
@@ -46,18 +47,18 @@ final class CertifiedEngine implements Engine {
   /**
    * Wraps an engine.
    *
-   * @param dataPath the address for the traffic of containers; null for the node's address
+   * @param state has the addresses of the node
    * @param networks connect the node to the others
    */
   CertifiedEngine(
       Engine engine,
       Credentials credentials,
-      @Nullable String dataPath,
+      SwarmState state,
       ContainerNetworks networks,
       NodeImages images) {
     this.images = images;
     this.networks = networks;
-    this.dataPath = dataPath;
+    this.state = state;
     this.engine = engine;
     this.credentials = credentials;
     credentials.onReplace(this::changed);
@@ -83,11 +84,14 @@ final class CertifiedEngine implements Engine {
         said.resources(),
         labelled(said.engine()),
         credentials.tlsInfo(),
-        dataPath,
+        state.dataPathAddress(),
         networks.tunnelKey().orElse(null),
         Release.CURRENT,
         said.routes(),
-        said.csiInfo());
+        said.csiInfo(),
+        networks
+            .mtuAt(Objects.requireNonNullElse(state.dataPathAddress(), state.advertiseAddress()))
+            .orElse(null));
   }
 
   private List<Path> findDirectories() {

@@ -80,9 +80,7 @@ public final class SwarmNode implements AutoCloseable {
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
       Credentials credentials = nodeKeys.credentials();
-      this.certified =
-          new CertifiedEngine(
-              engine, credentials, state.dataPathAddress(), networks, daemon.images());
+      this.certified = new CertifiedEngine(engine, credentials, state, networks, daemon.images());
       this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
       ActorRef<AgentMessage> agent =
           node.agent(

@@ -1,6 +1,6 @@
 package io.skep.diagnosis.network;
 
-import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
@@ -38,9 +38,6 @@ final class PathCheck {
   /** Longer than a busy node needs for a step. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** What must pass in a swarm without networks: the default of their largest packet. */
-  private static final int DEFAULT_MTU = 1450;
-
   private static final String UNCHECKED = "cannot be checked: ";
 
   private final AgentQuestions agents;
@@ -65,7 +62,9 @@ final class PathCheck {
         view.shared().networks().keySet().stream()
             .flatMap(id -> NetworkFeed.network(view, id).stream())
             .toList();
-    int mtu = networks.stream().mapToInt(OverlayNames::mtu).max().orElse(DEFAULT_MTU);
+    PacketSizes sizes = PacketSizes.of(nodes);
+    int mtu =
+        networks.stream().mapToInt(sizes::needed).max().orElse(sizes.between()) - sizes.overhead();
     boolean encrypted = networks.stream().anyMatch(OverlayNetwork::isEncrypted);
     return new PathCheck(agents, nodes).run(NetworkFeed.port(view), mtu, encrypted, wanted);
   }

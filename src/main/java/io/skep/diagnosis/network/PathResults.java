@@ -1,6 +1,8 @@
 package io.skep.diagnosis.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentAnswer.Path;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -15,7 +17,7 @@ import java.util.stream.Stream;
  * What nodes have found out about the ways between them. All maps are by node id.
  *
  * @param port the UDP port that the probes took
- * @param mtu the size of the largest packet that must pass, in bytes
+ * @param mtu the size of the largest packet that must pass inside VXLAN, in bytes
  * @param nodes those that took part
  * @param devices the network device by which each node sends
  * @param tried the ways that each node tried, by the node at their end
@@ -37,8 +39,6 @@ record PathResults(
       return closed(from, to, port);
     }
   }
-
-  private static final String MTU_OPTION = "--opt " + OverlayNames.MTU;
 
   /** Names what is broken, one fault for each direction. */
   List<NetworkFault> faults() {
@@ -111,17 +111,22 @@ record PathResults(
       return Optional.of(checksums(from, to, "packets arrive with wrong checksums"));
     }
     if (path.largest() < mtu) {
-      return Optional.of(
-          new NetworkFault(
-              from.name(),
-              to.name(),
-              "packets of more than %d bytes are lost".formatted(path.largest()),
-              "raise the MTU between these hosts by %d, or create networks with %s=%d"
-                  .formatted(mtu - path.largest(), MTU_OPTION, path.largest())));
+      return Optional.of(tooLarge(from, to, path.largest()));
     }
     return path.transfers() || isExplained(to, from)
         ? Optional.empty()
         : Optional.of(checksums(from, to, "small packets pass, but transfers over TCP break off"));
+  }
+
+  private NetworkFault tooLarge(Peer from, Peer to, int inside) {
+    int largest = inside + PacketSizes.of(List.of(from)).overhead();
+    return new NetworkFault(
+        from.name(),
+        to.name(),
+        "packets of more than %d bytes are lost".formatted(largest),
+        // Before format 4, the option is the MTU of the containers.
+        "raise the MTU between these hosts by %d, or create all networks, ingress too, with --opt %s=%d"
+            .formatted(mtu - inside, NetworkMtu.OPTION, from.mtu() == 0 ? inside : largest));
   }
 
   /** Whether the way back has a fault for which transfers fail in both directions. */

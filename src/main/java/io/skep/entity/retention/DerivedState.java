@@ -65,9 +65,14 @@ public record DerivedState(
    * The addresses of an overlay network.
    *
    * @param ipv6 its IPv6 subnets
+   * @param hostMtu see {@link io.skep.model.address.NetworkAllocation}
    */
   public record Network(
-      NetworkId id, List<Subnet> subnets, List<Long> vxlans, List<IpamPool> ipv6) {
+      NetworkId id,
+      List<Subnet> subnets,
+      List<Long> vxlans,
+      List<IpamPool> ipv6,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int hostMtu) {
     /** Copies the lists. */
     public Network {
       subnets = List.copyOf(subnets);

@@ -71,6 +71,10 @@ final class GatewaysTest {
 
   /** The service web has its task in the server, and idle has none. */
   private void align(List<NetworkedContainer> containers) throws Exception {
+    align(containers, SELF);
+  }
+
+  private void align(List<NetworkedContainer> containers, Peer... nodes) throws Exception {
     List<ServiceEndpoint> services =
         List.of(
             new ServiceEndpoint(
@@ -86,7 +90,7 @@ final class GatewaysTest {
                 true,
                 false,
                 4789,
-                List.of(SELF),
+                List.of(nodes),
                 List.of(BACK),
                 services,
                 List.of(task),
@@ -95,7 +99,7 @@ final class GatewaysTest {
     host.call(
         () -> {
           NodeLayout layout = new NodeLayout(List.of(BACK), gateways, Links.read(0));
-          GatewayAlignment.align(gateways, layout.host());
+          GatewayAlignment.align(gateways, state.sizes(), layout.host());
           WantedNetworks wanted =
               WantedNetworks.of(
                   new Endpoints(state), SELF, "", layout, containers, Map.of(), port -> true);
@@ -216,5 +220,22 @@ final class GatewaysTest {
       assertThat(taken.getPort()).isEqualTo(sent.getLocalPort());
     }
     assertThat(host.run("nft list counter inet own seen")).contains("packets 0 ");
+  }
+
+  @Test
+  void aRunningContainerFollowsTheSmallestHostUnlessItHasChosenAnMtu() throws Exception {
+    Peer small = new Peer("n2", "n2", "192.0.2.2", 2, false, "", false, 1400);
+    align(List.of(listed()), SELF, small);
+
+    assertThat(client.run("ip link show eth0")).contains("mtu 1350");
+    assertThat(gateway.run("ip link show ov4096")).contains("mtu 1350");
+    assertThat(host.run("ip -o link | grep -E 'vx|skep|veth" + client.pid() + "'").lines())
+        .hasSize(4)
+        .allMatch(line -> line.contains("mtu 1350"));
+    align(List.of(listed()), SELF);
+    assertThat(client.run("ip link show eth0")).contains("mtu 1450");
+    client.run("ip link set eth0 mtu 1300");
+    align(List.of(listed()), SELF);
+    assertThat(client.run("ip link show eth0")).contains("mtu 1300");
   }
 }

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentQuestion.ReadPort;
+import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.OverlayNetwork;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
 import java.net.BindException;
@@ -26,6 +29,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends real packets from a client through the nodes a and b to a task on b. */
 @EngineTest
@@ -251,6 +256,52 @@ final class MeshPacketsTest {
     assertServed();
     a.leave();
     assertThat(a.host.run("iptables -S")).doesNotContain("skep");
+  }
+
+  /** The mesh once kept 1450 whatever the ingress network said, so large answers hung. */
+  @ParameterizedTest
+  @ValueSource(ints = {1400, 1280})
+  void largeAnswersFitThroughAPathThatIsAsSmallAsIngressSays(int mtu) throws Exception {
+    for (MeshNode node : List.of(a, b)) {
+      node.host.run(
+          """
+          nft 'table inet path { chain c { type filter hook prerouting priority -500;
+            iifname eth0 udp dport 4789 udp length > %d drop; }; }'
+
+          """
+              .formatted(mtu - 20));
+    }
+    OverlayNetwork ingress =
+        new OverlayNetwork(
+            "i", "i", 4096, List.of(), false, true, Map.of(NetworkMtu.OPTION, "" + mtu));
+    align(
+        MeshSwarm.publishing(List.of(port("tcp", 8080, 80)), Map.of())
+            .with(
+                new NetworkUpdate(
+                    2,
+                    false,
+                    false,
+                    4789,
+                    List.of(),
+                    List.of(ingress),
+                    List.of(),
+                    List.of(),
+                    List.of())));
+    for (MeshNode node : List.of(a, b)) {
+      node.host.run("ip link set vxm gso_max_segs 1");
+    }
+
+    try (ServerSocket server = task.call(() -> new ServerSocket(80));
+        Socket caller = connect(client, A, 8080);
+        Socket accepted = server.accept()) {
+      accepted.setSoTimeout(PATIENCE_MILLIS);
+      accepted.getOutputStream().write(new byte[20_000]);
+      caller.getOutputStream().write(new byte[20_000]);
+
+      assertThat(caller.getInputStream().readNBytes(20_000)).hasSize(20_000);
+      assertThat(accepted.getInputStream().readNBytes(20_000)).hasSize(20_000);
+    }
+    assertServed();
   }
 
   /** The caller on a has the address of the task on b, and no node has been told of it. */

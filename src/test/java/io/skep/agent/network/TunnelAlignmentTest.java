@@ -17,7 +17,7 @@ final class TunnelAlignmentTest {
   }
 
   private static Tunnel with(Peer... others) {
-    return Tunnel.of(List.of(others), SELF, 4789, false);
+    return Tunnel.of(List.of(others), SELF, 4789, 1420, false);
   }
 
   private static List<String> reading(String... peers) {

@@ -40,8 +40,7 @@ final class HostCheckTest {
 
   private Peer join(int number, Release release) {
     NodeDescription host =
-        new NodeDescription(
-            "host" + number, null, null, null, null, null, null, release, List.of(), List.of());
+        new NodeDescription("host" + number, null, null, null, null, null, null, release);
     NodeStatus ready = new NodeStatus(NodeState.READY, null, "192.0.2." + number);
     world.node("n" + number, new JoinNode(Specs.node("active"), host, ready, null));
     return NetworkFeed.node(world.view(), new NodeId("n" + number)).orElseThrow();

@@ -83,7 +83,7 @@ final class PathResultsTest {
   @Test
   void theLargestPacketThatPassesIsNamed() {
     assertThat(faults(new Path(true, 1322, false), WELL))
-        .containsExactly("h1-h2 packets of more than 1322 bytes are lost");
+        .containsExactly("h1-h2 packets of more than 1372 bytes are lost");
   }
 
   /** A transfer needs answers, which have wrong checksums too: it fails in both directions. */

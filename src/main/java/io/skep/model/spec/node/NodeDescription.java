@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Release;
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.NetworkMtu;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param release that of the node's daemon; null if it does not tell
  * @param routes the subnets that its host and its engine use; none if it does not tell
  * @param csiInfo its drivers of cluster volumes
+ * @param dataPathMtu that of its device for the traffic of containers; null unless it is smaller
+ *     than usual
  */
 @DockerJson
 public record NodeDescription(
@@ -31,7 +34,9 @@ public record NodeDescription(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tunnelKey,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Release release,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HostRoute> routes,
-    @JsonProperty("CSIInfo") List<CsiInfo> csiInfo) {
+    @JsonProperty("CSIInfo") List<CsiInfo> csiInfo,
+    @JsonProperty("DataPathMTU") @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable Integer dataPathMtu) {
   /**
    * A label of the engine on nodes that are not connected to the others: the reason. Their tasks
    * get no connections from other nodes.
@@ -47,6 +52,12 @@ public record NodeDescription(
   /** Returns what this driver of cluster volumes says of the node; empty if the node lacks it. */
   public Optional<CsiInfo> driver(String name) {
     return csiInfo.stream().filter(each -> CsiInfo.sameDriver(each.pluginName(), name)).findFirst();
+  }
+
+  /** The MTU that a node can carry, within what networks work with. */
+  public static int mtu(@Nullable NodeDescription description) {
+    Integer told = description == null ? null : description.dataPathMtu;
+    return told == null ? NetworkMtu.USUAL : Math.clamp(told, NetworkMtu.LEAST, NetworkMtu.USUAL);
   }
 
   /** What the node lacks to be connected to the others; empty if it lacks nothing. */
@@ -75,7 +86,8 @@ public record NodeDescription(
         tunnelKey,
         release,
         List.of(),
-        List.of());
+        List.of(),
+        null);
   }
 
   /** The description of a node with one address. */
@@ -85,7 +97,7 @@ public record NodeDescription(
       @Nullable Resources resources,
       @Nullable EngineDescription engine,
       @Nullable TlsInfo tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, null, null, null, List.of(), List.of());
+    this(hostname, platform, resources, engine, tlsInfo, null, null, null);
   }
 
   /** The same description with another release. */
@@ -100,7 +112,8 @@ public record NodeDescription(
         tunnelKey,
         other,
         routes,
-        csiInfo);
+        csiInfo,
+        dataPathMtu);
   }
 
   /** The same description with other routes. */
@@ -115,7 +128,8 @@ public record NodeDescription(
         tunnelKey,
         release,
         others,
-        csiInfo);
+        csiInfo,
+        dataPathMtu);
   }
 
   /** The same description with other drivers of cluster volumes. */
@@ -130,7 +144,8 @@ public record NodeDescription(
         tunnelKey,
         release,
         routes,
-        others);
+        others,
+        dataPathMtu);
   }
 
   /** Whether an earlier description differs from this one in its routes, and in nothing else. */

@@ -4,12 +4,14 @@ import static io.skep.model.spec.StrictAddresses.isAddress;
 import static io.skep.model.spec.StrictAddresses.isBlock;
 
 import io.skep.model.Rejection.Code;
+import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -72,11 +74,21 @@ public final class NetworkSpecs {
                 !SpecFaults.isEmpty(spec.ipamDriver()) && !"default".equals(spec.ipamDriver()),
                 "error during lookup of plugin " + spec.ipamDriver()),
         () -> pools(spec).flatMap(NetworkSpecs::badAddress).findFirst(),
+        () -> spec.spans() ? badMtu(spec) : Optional.empty(),
         () -> pools(spec).flatMap(NetworkSpecs::badAuxiliaryAddress).findFirst(),
         () ->
             spec.spans()
                 ? pools(spec).flatMap(NetworkSpecs::unusable).findFirst()
                 : Optional.empty());
+  }
+
+  private static Optional<SpecFault> badMtu(NetworkSpec spec) {
+    Map<String, String> options = Objects.requireNonNullElse(spec.options(), Map.of());
+    String asked = options.getOrDefault(NetworkMtu.OPTION, "0");
+    return SpecFaults.invalidIf(
+        !asked.equals("0") && NetworkMtu.of(options).isEmpty(),
+        "%s: %s (expected: the MTU between the hosts, from %d to %d)"
+            .formatted(NetworkMtu.OPTION, asked, NetworkMtu.LEAST, NetworkMtu.MOST));
   }
 
   private static boolean configures(NetworkSpec spec) {

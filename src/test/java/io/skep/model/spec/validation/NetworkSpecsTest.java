@@ -72,4 +72,29 @@ final class NetworkSpecsTest {
     assertThat(fault("10.0.0.0/24", "10.0.0.128/25", "10.0.0.1")).isEmpty();
     assertThat(fault("2001:db8::/64", null, "2001:db8::1")).isEmpty();
   }
+
+  private static Optional<String> mtuFault(String mtu) {
+    Map<String, String> options = Map.of("com.docker.network.driver.mtu", mtu);
+    NetworkSpec spec =
+        new NetworkSpec(
+            "n", Map.of(), "overlay", options, false, false, false, false, null, null, null, false,
+            null);
+    return NetworkSpecs.invalid(spec).map(SpecFault::message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "large", "-1", "575", "65536", "1400 ", "1e3", "99999999999"})
+  void anMtuThatIsNone(String mtu) {
+    assertThat(mtuFault(mtu))
+        .hasValue(
+            "com.docker.network.driver.mtu: "
+                + mtu
+                + " (expected: the MTU between the hosts, from 576 to 65535)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "576", "1400", "01400", "9001"})
+  void anMtu(String mtu) {
+    assertThat(mtuFault(mtu)).isEmpty();
+  }
 }

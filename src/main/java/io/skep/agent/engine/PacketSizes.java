@@ -1,0 +1,78 @@
+package io.skep.agent.engine;
+
+import io.skep.model.spec.NetworkMtu;
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
+import java.util.Collection;
+import java.util.OptionalInt;
+
+/**
+ * Derives the MTUs of overlay networks. As in Docker, their option is the MTU between the hosts, of
+ * which the containers get what the encapsulation leaves.
+ *
+ * @param hosts the smallest MTU of the nodes' own devices; 0 while the swarm has an earlier format
+ * @param ipv6 whether the nodes reach each other over IPv6
+ */
+public record PacketSizes(int hosts, boolean ipv6) {
+  /** What IPv6 needs of a device. */
+  public static final int LEAST_FOR_IPV6 = 1280;
+
+  /** The bytes of a packet that WireGuard needs for itself, over IPv6 too. */
+  public static final int WIREGUARD = 80;
+
+  private static final int VXLAN = 50;
+  private static final int VXLAN6 = 70;
+
+  /** Returns those for these nodes, whose addresses are of one IP version. */
+  public static PacketSizes of(Collection<Peer> nodes) {
+    return new PacketSizes(
+        nodes.stream().mapToInt(Peer::mtu).filter(mtu -> mtu > 0).min().orElse(0),
+        nodes.stream().anyMatch(node -> node.address().contains(":")));
+  }
+
+  /** What VXLAN adds to a packet on its way between two hosts. */
+  public int overhead() {
+    return ipv6 ? VXLAN6 : VXLAN;
+  }
+
+  /** The size of the largest packet between the hosts, for a network without the option. */
+  public int between() {
+    return hosts == 0 ? NetworkMtu.USUAL : hosts;
+  }
+
+  /** The same for any network. */
+  public int between(OverlayNetwork network) {
+    return ofContainers(network).isPresent()
+        ? between()
+        : NetworkMtu.of(network.options()).orElse(between());
+  }
+
+  /** The MTU of a network's containers, or that of the routing mesh. */
+  public int inside(OverlayNetwork network) {
+    // Nodes of earlier releases leave 50 bytes in overlays, whatever the version of IP is.
+    int plain = hosts == 0 && !network.ingress() ? VXLAN : overhead();
+    int left = between(network) - (network.isEncrypted() ? VXLAN + WIREGUARD : plain);
+    boolean hasIpv6 = !network.ingress() && !network.pools().stream().allMatch(IpamPool::ofIpv4);
+    return ofContainers(network).orElse(hasIpv6 ? Math.max(left, LEAST_FOR_IPV6) : left);
+  }
+
+  /** The size of the packets that must pass between the hosts for a network's sake. */
+  public int needed(OverlayNetwork network) {
+    int inside = ofContainers(network).orElse(0);
+    if (inside == 0) {
+      return between(network);
+    }
+    return network.isEncrypted()
+        ? Math.min(inside + VXLAN + WIREGUARD, between())
+        : inside + overhead();
+  }
+
+  /** Before format 4, the option was the MTU of the containers. Such networks stay as they are. */
+  private static OptionalInt ofContainers(OverlayNetwork network) {
+    String asked = network.options().getOrDefault(NetworkMtu.OPTION, "");
+    return network.hostMtu() == 0 && !network.ingress() && asked.matches("[0-9]{3,5}")
+        ? OptionalInt.of(Integer.parseInt(asked))
+        : OptionalInt.empty();
+  }
+}

@@ -1,0 +1,29 @@
+package io.skep.model.spec;
+
+import java.util.Map;
+import java.util.OptionalInt;
+
+/** The option of an overlay network for the MTU between the hosts. */
+public final class NetworkMtu {
+  public static final String OPTION = "com.docker.network.driver.mtu";
+
+  /**
+   * That of Ethernet, and the most that a network gets without the option: the jumbo frames of a
+   * host often do not get beyond its own segment.
+   */
+  public static final int USUAL = 1500;
+
+  /** What every host of IPv4 must take. */
+  public static final int LEAST = 576;
+
+  public static final int MOST = 65_535;
+
+  private NetworkMtu() {}
+
+  /** Returns the value of the option; empty if it is absent, 0 or invalid. */
+  public static OptionalInt of(Map<String, String> options) {
+    String asked = options.getOrDefault(OPTION, "");
+    int mtu = asked.matches("\\+?0*[0-9]{1,5}") ? Integer.parseInt(asked) : 0;
+    return mtu >= LEAST && mtu <= MOST ? OptionalInt.of(mtu) : OptionalInt.empty();
+  }
+}
