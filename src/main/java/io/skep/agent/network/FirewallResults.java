@@ -29,9 +29,6 @@ record FirewallResults(
     List<FirewallProbe> bare,
     List<String> unchecked) {
 
-  /** The table that the engine's nftables backend writes anew whenever the engine starts. */
-  private static final String OF_ENGINE = " docker-bridges";
-
   /** The results of no probes. */
   static FirewallResults none(List<String> unchecked) {
     return new FirewallResults(List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked);
@@ -96,12 +93,7 @@ record FirewallResults(
             .distinct()
             .collect(Collectors.joining(", "));
     boolean onlyIpv6 = probes.stream().allMatch(probe -> probe.to().isIpv6());
-    boolean ofEngine = stopping(probes).stream().anyMatch(each -> each.place().endsWith(OF_ENGINE));
-    return " ("
-        + ports
-        + (onlyIpv6 ? ", over IPv6" : "")
-        + ")"
-        + (ofEngine ? "; the engine's nftables backend forgets added rules when it restarts" : "");
+    return " (" + ports + (onlyIpv6 ? ", over IPv6" : "") + ")";
   }
 
   private List<Firewall> stopping(List<FirewallProbe> probes) {

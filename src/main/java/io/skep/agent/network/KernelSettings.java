@@ -100,6 +100,9 @@ final class KernelSettings {
         commands.add(deletion(new TablePlace(0, Mesh.TABLE)));
         commands.add(new Correction("", MeshPassages.removal()));
       }
+      if (known == null || !wanted.bridged().equals(known.bridged())) {
+        commands.addAll(EngineTable.corrections(wanted.mesh()));
+      }
       tables = tables(wanted, is, changes, commands, repairs);
       repairs.run(commands);
       if (repairs.errors().isEmpty()) {

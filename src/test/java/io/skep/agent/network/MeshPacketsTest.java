@@ -304,6 +304,32 @@ final class MeshPacketsTest {
     assertServed();
   }
 
+  /** The chain is like that of Docker 29, which writes it anew when it restarts. */
+  @Test
+  void theMeshPassesTheEnginesNftablesBackend() throws Exception {
+    for (int start = 0; start < 2; start++) {
+      b.host.run(
+          """
+          nft -f - <<'END'
+          table ip docker-bridges
+          delete table ip docker-bridges
+          table ip docker-bridges { chain filter-FORWARD { type filter hook forward priority 0;
+          ct state established,related accept
+          oifname "docker_gwbridge" drop
+          }
+          }
+          END
+          """);
+      publish(List.of(port("tcp", 8080, 80)), Map.of());
+      publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+      assertServed();
+      assertThat(b.host.run("nft list table ip docker-bridges")).containsOnlyOnce("skep-mesh");
+    }
+    b.leave();
+    assertThat(b.host.run("nft list table ip docker-bridges")).doesNotContain("skep");
+  }
+
   /** The caller on a has the address of the task on b, and no node has been told of it. */
   @Test
   void containersAndHostsReachPublishedPorts() throws Exception {

@@ -1,0 +1,74 @@
+package io.skep.agent.network;
+
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.NetlinkAttributes;
+import io.skep.agent.netlink.NetlinkRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Lets the routing mesh pass the nftables backend of Docker 29. That has no chain for users, and
+ * drops what it has not published itself, so the rule must be in the engine's own table.
+ */
+final class EngineTable {
+  private static final String TABLE = "docker-bridges";
+  private static final String CHAIN = "filter-FORWARD";
+  private static final String COMMENT = "skep-mesh";
+
+  // Constants of the kernel's interface.
+  private static final int GET_RULES = 10 << 8 | 7;
+  private static final int HEADER = 4;
+  private static final int OF_TABLE = 1;
+  private static final int OF_CHAIN = 2;
+  private static final int HANDLE = 3;
+  private static final int USER_DATA = 7;
+  private static final Map<String, Byte> FAMILIES = Map.of("ip", (byte) 2, "ip6", (byte) 10);
+
+  private record Rule(long handle, boolean ours) {}
+
+  private EngineTable() {}
+
+  /** Returns what adds or removes the rule; nothing if the engine has another backend. */
+  static List<Correction> corrections(boolean wanted) throws IOException {
+    List<Correction> all = new ArrayList<>();
+    for (Map.Entry<String, Byte> family : FAMILIES.entrySet()) {
+      String chain = family.getKey() + " " + TABLE + " " + CHAIN;
+      List<Rule> rules = rules(family.getValue());
+      List<Rule> ours = rules.stream().filter(Rule::ours).toList();
+      if (!wanted) {
+        ours.forEach(
+            rule ->
+                all.add(
+                    new Correction("", "nft delete rule " + chain + " handle " + rule.handle())));
+      } else if (ours.isEmpty() && !rules.isEmpty()) {
+        // The engine writes its table anew at each of its starts, which is nobody's fault.
+        all.add(
+            new Correction(
+                "",
+                "nft 'insert rule %s oifname { %s } ct status dnat accept comment \"%s\"'"
+                    .formatted(chain, MeshHooks.quoted(MeshAddresses.BRIDGES), COMMENT)));
+      }
+    }
+    return all;
+  }
+
+  private static List<Rule> rules(byte family) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETFILTER)) {
+      return kernel.list(
+          new NetlinkRequest()
+              .message(GET_RULES, NetlinkRequest.ALL, new byte[] {family, 0, 0, 0})
+              .attribute(OF_TABLE, TABLE)
+              .attribute(OF_CHAIN, CHAIN),
+          body -> {
+            NetlinkAttributes rule = NetlinkAttributes.behind(HEADER, body);
+            String comment = new String(rule.get(USER_DATA).bytes(), StandardCharsets.ISO_8859_1);
+            return Optional.of(
+                new Rule(rule.get(HANDLE).networkNumber(), comment.contains(COMMENT)));
+          });
+    }
+  }
+}
