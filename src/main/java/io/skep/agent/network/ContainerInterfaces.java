@@ -109,6 +109,9 @@ record ContainerInterfaces(
       if (device != null && !outer6.isEmpty()) {
         steps.attempt(outer6, () -> ipv6(kernel, pid, device));
       }
+      if (!overlays.isEmpty()) {
+        steps.attempt("half-closed connections", () -> HalfClosed.keepIn(pid));
+      }
       for (String gateway : deadEnds) {
         kernel.remove(Route.of(Route.MAIN, Address.any(false), 0, gateway).deletion());
       }

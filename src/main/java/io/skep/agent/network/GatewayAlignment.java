@@ -150,6 +150,7 @@ final class GatewayAlignment {
     for (KernelSetting setting : ROUTER) {
       setting.writeIn(pid);
     }
+    HalfClosed.keepIn(pid);
     inside.change(LinkChanges.up(Links.index(inside, "lo")));
     outside.change(LinkChanges.addVeth(outer, inner));
     new KernelSetting(HostIpv6.parameter(outer.name(), "disable_ipv6"), "1").write();

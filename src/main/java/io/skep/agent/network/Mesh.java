@@ -198,6 +198,8 @@ final class Mesh {
             "iifname " + bridge + " ip daddr " + OverlayNames.gateway(network) + " accept");
       }
     }
+    table.chain("patience");
+    HalfClosed.rules().forEach(rule -> table.rule("patience", rule));
     table.chain("transit");
     MeshIpv6.transit(needsIpv6()).forEach(rule -> table.rule("transit", rule));
     publish(new MeshTranslation(table, mayTake));
@@ -206,7 +208,7 @@ final class Mesh {
     Ruleset built =
         table.build(
             TABLE,
-            MeshHooks.DECLARED,
+            MeshHooks.DECLARED + HalfClosed.declared(),
             MeshHooks.chains(
                 port,
                 !ports.all().isEmpty(),

@@ -102,6 +102,7 @@ final class MeshHooks {
       goto ranges_published
       }
       chain leaving { type nat hook postrouting priority 99;
+      oifname { "MESH", BRIDGES } ct status dnat jump patience
       oifname "MESH" ip saddr . ip daddr @self masquerade
       oifname "MESH" ip6 saddr . ip6 daddr @self6 masquerade
       oifname { "MESH", BRIDGES } ip saddr 127.0.0.0/8 masquerade
@@ -155,8 +156,8 @@ final class MeshHooks {
   private MeshHooks() {}
 
   /**
-   * Returns the chains. They lead to {@code strangers}, {@code names} and {@code transit}, and to
-   * those of {@link MeshTranslation}.
+   * Returns the chains. They lead to {@code strangers}, {@code names}, {@code transit} and {@code
+   * patience}, and to those of {@link MeshTranslation}.
    *
    * @param port the UDP port of overlay networks
    * @param open whether the mesh has ports

@@ -60,6 +60,14 @@ final class BareHost implements AutoCloseable {
     return output.text().strip();
   }
 
+  /** The seconds for which the kernel will remember its one half-closed connection. */
+  int halfClosedFor() throws Exception {
+    String entry =
+        "conntrack -L -p tcp --state CLOSE_WAIT -f ipv4 2>/dev/null; conntrack -L -p tcp --state CLOSE_WAIT -f ipv6 2>/dev/null";
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !run(entry).isEmpty());
+    return Integer.parseInt(run(entry).split(" +")[2]);
+  }
+
   /** Gives another namespace an {@code eth0} in a bridge of this one. */
   void plug(String bridge, BareHost other, String address, String address6) throws Exception {
     run(

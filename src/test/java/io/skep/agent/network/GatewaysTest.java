@@ -238,4 +238,17 @@ final class GatewaysTest {
     align(List.of(listed()), SELF);
     assertThat(client.run("ip link show eth0")).contains("mtu 1300");
   }
+
+  /** Its translation was forgotten after 60 s, so a later answer never arrived. */
+  @Test
+  void aHalfClosedConnectionToAVirtualIpWaitsForItsAnswer() throws Exception {
+    align(List.of(listed()));
+    try (ServerSocket listening = listen();
+        Socket caller = connect("10.0.1.2");
+        Socket _ = listening.accept()) {
+      caller.shutdownOutput();
+
+      assertThat(client.halfClosedFor()).isGreaterThan(86_400);
+    }
+  }
 }

@@ -330,6 +330,20 @@ final class MeshPacketsTest {
     assertThat(b.host.run("nft list table ip docker-bridges")).doesNotContain("skep");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {A, "2001:db8::1"})
+  void aHalfClosedConnectionWaitsForItsAnswerLongerThanAMinute(String address) throws Exception {
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+    try (ServerSocket server = task.call(() -> new ServerSocket(80));
+        Socket caller = connect(client, address, 8080);
+        Socket _ = server.accept()) {
+      caller.shutdownOutput();
+
+      assertThat(List.of(a.host.halfClosedFor(), b.host.halfClosedFor()))
+          .allMatch(seconds -> seconds > 86_400);
+    }
+  }
+
   /** The caller on a has the address of the task on b, and no node has been told of it. */
   @Test
   void containersAndHostsReachPublishedPorts() throws Exception {
