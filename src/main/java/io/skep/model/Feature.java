@@ -53,7 +53,8 @@ public enum Feature {
   HOST_MTU(
       4,
       "following the MTU of the hosts",
-      "networks assume 1500, and the MTU option of a new one is that of its containers");
+      "networks assume 1500, and the MTU option of a new one is that of its containers"),
+  TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part");
 
   private final int format;
   private final String title;

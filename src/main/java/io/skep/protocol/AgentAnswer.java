@@ -57,13 +57,20 @@ public sealed interface AgentAnswer
    * @param check a number for further questions; a later check, perhaps by another leader, ends
    *     this one
    * @param device the network device that its own ones leave by; empty if it is not known
+   * @param tasks where its tasks answer
    */
-  record PathsOpen(long check, String device) implements AgentAnswer {}
+  record PathsOpen(long check, String device, List<TaskEnd> tasks) implements AgentAnswer {
+    /** Takes an absent list as empty. */
+    public PathsOpen {
+      tasks = tasks == null ? List.of() : List.copyOf(tasks);
+    }
+  }
 
   /** What became of the probes, by the id of the node that they were sent to. */
-  record PathsTried(Map<String, Path> paths) implements AgentAnswer {
-    /** Copies the map. */
+  record PathsTried(Map<String, Path> paths, List<TaskEnd.Lost> lost) implements AgentAnswer {
+    /** Copies the collections. */
     public PathsTried {
+      lost = lost == null ? List.of() : List.copyOf(lost);
       paths = Immutable.sortedOrEmpty(paths);
     }
   }
@@ -72,10 +79,13 @@ public sealed interface AgentAnswer
    * The ids of the nodes whose probes have arrived.
    *
    * @param encryption the same for encrypted networks; null from daemons that do not look
+   * @param ended the names of the tasks that have stopped during the check
    */
-  record PathsClosed(List<String> heard, @Nullable Encryption encryption) implements AgentAnswer {
-    /** Copies the list. */
+  record PathsClosed(List<String> heard, @Nullable Encryption encryption, List<String> ended)
+      implements AgentAnswer {
+    /** Copies the lists. */
     public PathsClosed {
+      ended = ended == null ? List.of() : List.copyOf(ended);
       heard = List.copyOf(heard);
     }
   }

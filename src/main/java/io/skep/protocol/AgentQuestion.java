@@ -7,6 +7,7 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,21 +83,31 @@ public sealed interface AgentQuestion {
    * @param mtu the size of the largest packet that must pass, in bytes
    * @param nodes all that take part, with the asked one
    */
-  record OpenPaths(int port, int mtu, List<Peer> nodes) implements AgentQuestion {
-    /** Copies the list. */
+  record OpenPaths(int port, int mtu, List<Peer> nodes, Scope scope) implements AgentQuestion {
+    /** What is tried. */
+    public enum Scope {
+      /** The ways between the hosts. */
+      HOSTS,
+      /** Those, and the ways to tasks; nodes before format 4 leave these out. */
+      TASKS
+    }
+
+    /** Copies the list; earlier releases name no scope. */
     public OpenPaths {
+      scope = Objects.requireNonNullElse(scope, Scope.HOSTS);
       nodes = List.copyOf(nodes);
     }
   }
 
   /**
-   * Send probes to these nodes, which are ready.
+   * Send probes to these nodes and tasks, which are ready.
    *
    * @param check the number from {@link AgentAnswer.PathsOpen}
    */
-  record TryPaths(long check, List<String> to) implements AgentQuestion {
-    /** Copies the list. */
+  record TryPaths(long check, List<String> to, List<TaskEnd> tasks) implements AgentQuestion {
+    /** Copies the lists. */
     public TryPaths {
+      tasks = tasks == null ? List.of() : List.copyOf(tasks);
       to = List.copyOf(to);
     }
   }

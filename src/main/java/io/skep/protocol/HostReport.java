@@ -13,6 +13,7 @@ import java.util.List;
  * @param closed the ports of the question that its firewalls close
  * @param unchecked why some firewalls were not probed, in words
  * @param oldNetworks the overlay networks whose gateway address the host has
+ * @param restricted the published ports that its firewalls open to some clients only
  */
 public record HostReport(
     String problem,
@@ -20,10 +21,12 @@ public record HostReport(
     List<Blocked> blocked,
     List<ClosedPort> closed,
     List<String> unchecked,
-    List<OldNetwork> oldNetworks)
+    List<OldNetwork> oldNetworks,
+    List<String> restricted)
     implements AgentAnswer {
   /** Copies the lists. */
   public HostReport {
+    restricted = restricted == null ? List.of() : List.copyOf(restricted);
     heldPorts = List.copyOf(heldPorts);
     blocked = List.copyOf(blocked);
     closed = List.copyOf(closed);

@@ -63,6 +63,7 @@ final class UpgradingPageTest {
       case PULLS_AHEAD -> "updates.md#images-are-pulled-ahead";
       case USAGE -> "usage.md";
       case HOST_MTU -> "networking.md#mtu";
+      case TASK_WAYS -> "networking.md#troubleshooting";
       case HOST_CHECKS -> "firewalls.md";
       case NODE_CONDITIONS -> "node-failures.md#when-a-node-is-sick";
       case TASK_PROBES -> "node-failures.md";

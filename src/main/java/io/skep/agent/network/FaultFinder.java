@@ -4,11 +4,14 @@ import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.TaskEnd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,8 +27,11 @@ final class FaultFinder implements AutoCloseable {
   private final TunnelKeys keys;
   private final KernelRoutes routes = new KernelRoutes();
   private volatile HostReading host;
-  private @Nullable PathProbes probes;
-  private long check;
+  private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
+  private @Nullable Check running;
+  private long checks;
+
+  private record Check(long number, PathProbes hosts, TaskProbes tasks) {}
 
   FaultFinder(NodeId self, LocalContainers containers, TunnelKeys keys) {
     this.self = self;
@@ -42,6 +48,7 @@ final class FaultFinder implements AutoCloseable {
    */
   void watch(
       Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
+    this.state = state;
     host = new HostReading(self, containers, problem, state, heldPorts);
   }
 
@@ -50,15 +57,8 @@ final class FaultFinder implements AutoCloseable {
     try {
       return switch (question) {
         case AgentQuestion.OpenPaths open -> open(open);
-        case AgentQuestion.TryPaths wanted ->
-            new AgentAnswer.PathsTried(opened(wanted.check()).probe(wanted.to()));
-        case AgentQuestion.ClosePaths done -> {
-          PathProbes ended = opened(done.check());
-          List<String> heard = ended.heard();
-          Encryption encryption = new Encryption(keys.missing(), ended.heardByTunnel());
-          close();
-          yield new AgentAnswer.PathsClosed(heard, encryption);
-        }
+        case AgentQuestion.TryPaths wanted -> probe(opened(wanted.check()), wanted);
+        case AgentQuestion.ClosePaths done -> end(opened(done.check()));
         case AgentQuestion.ReadRoutes wanted -> routes.read(wanted, containers.last());
         case AgentQuestion.ReadPort wanted -> routes.read(wanted);
         case AgentQuestion.ReadHost wanted -> host.report(wanted);
@@ -73,9 +73,26 @@ final class FaultFinder implements AutoCloseable {
     }
   }
 
-  private synchronized PathProbes opened(long wanted) {
-    PathProbes now = probes;
-    if (now == null || wanted != check) {
+  private static AgentAnswer probe(Check check, AgentQuestion.TryPaths wanted)
+      throws IOException, InterruptedException {
+    var ways = check.tasks().probe(wanted.tasks());
+    Map<String, AgentAnswer.Path> paths = check.hosts().probe(wanted.to());
+    return new AgentAnswer.PathsTried(
+        paths, ways.stream().flatMap(way -> way.join().stream()).toList());
+  }
+
+  private AgentAnswer end(Check check) throws InterruptedException {
+    Encryption encryption = new Encryption(keys.missing(), check.hosts().heardByTunnel());
+    AgentAnswer answer =
+        new AgentAnswer.PathsClosed(
+            check.hosts().heard(), encryption, check.tasks().ended(state.get()));
+    close(check);
+    return answer;
+  }
+
+  private synchronized Check opened(long wanted) {
+    Check now = running;
+    if (now == null || wanted != now.number()) {
       throw new IllegalStateException("another check has ended this one");
     }
     return now;
@@ -94,25 +111,28 @@ final class FaultFinder implements AutoCloseable {
         NetworkInterface.getByInetAddress(InetAddress.ofLiteral(own.address()));
     // Behind NAT, this host does not have the address that others use for it.
     String local = device == null ? "" : own.address();
-    PathProbes opened = PathProbes.open(own, others, local, wanted.port(), wanted.mtu());
-    probes = opened;
-    check++;
+    PathProbes hosts = PathProbes.open(own, others, local, wanted.port(), wanted.mtu());
+    Check check = new Check(++checks, hosts, new TaskProbes(own, state.get()));
+    running = check;
     CompletableFuture.delayedExecutor(LONGEST_SECONDS, TimeUnit.SECONDS)
-        .execute(() -> close(opened));
-    return new AgentAnswer.PathsOpen(check, device == null ? "" : device.getName());
+        .execute(() -> close(check));
+    List<TaskEnd> ends =
+        wanted.scope() == Scope.TASKS ? check.tasks().open(containers.last()) : List.of();
+    return new AgentAnswer.PathsOpen(check.number(), device == null ? "" : device.getName(), ends);
   }
 
-  private synchronized void close(PathProbes old) {
-    if (old.equals(probes)) {
+  private synchronized void close(Check old) {
+    if (old.equals(running)) {
       close();
     }
   }
 
   @Override
   public synchronized void close() {
-    if (probes != null) {
-      probes.close();
-      probes = null;
+    if (running != null) {
+      running.tasks().close();
+      running.hosts().close();
+      running = null;
     }
   }
 }

@@ -44,8 +44,14 @@ final class FirewallCheck {
               firewall.name() + " was not checked: " + errors.lines().findFirst().orElse(""));
         }
       }
-      List<FirewallProbe> blocked =
-          FirewallProbePlan.blocked(probes, host.passing(probes, WITH_FIREWALL));
+      Set<FirewallProbe> passed = host.passing(probes, WITH_FIREWALL);
+      List<FirewallProbe> blocked = FirewallProbePlan.blocked(probes, passed);
+      List<String> restricted =
+          probes.stream()
+              .filter(probe -> !passed.contains(probe) && !blocked.contains(probe))
+              .map(FirewallProbe::port)
+              .distinct()
+              .toList();
       Map<Firewall, List<FirewallProbe>> stoppers = stoppers(host, loaded, blocked);
       Set<FirewallProbe> helped = new HashSet<>();
       if (!blocked.isEmpty()) {
@@ -63,7 +69,7 @@ final class FirewallCheck {
         bare.addAll(masqueraded);
         bare.removeAll(host.passing(masqueraded, WITH_FIREWALL));
       }
-      return new FirewallResults(loaded, blocked, stoppers, helped, bare, unchecked);
+      return new FirewallResults(loaded, blocked, stoppers, helped, bare, unchecked, restricted);
     }
   }
 

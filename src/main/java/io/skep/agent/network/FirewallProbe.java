@@ -64,4 +64,9 @@ record FirewallProbe(Way way, String protocol, End from, End to, End target) {
   boolean isOfMesh() {
     return way == Way.MESH || way == Way.MESH_ARRIVING;
   }
+
+  /** The port to which the client sends, as in {@code 80/tcp}. */
+  String port() {
+    return to.port() + "/" + protocol;
+  }
 }

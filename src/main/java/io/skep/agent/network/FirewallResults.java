@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param helped those of them that pass with the rules of {@link FirewallCommands}
  * @param bare the probes that leave the host with the address of their container
  * @param unchecked why other firewalls were not probed, in words
+ * @param restricted the published ports that are open to some clients only, as in {@code 80/tcp}
  */
 record FirewallResults(
     List<Firewall> firewalls,
@@ -27,11 +28,12 @@ record FirewallResults(
     Map<Firewall, List<FirewallProbe>> stoppers,
     Set<FirewallProbe> helped,
     List<FirewallProbe> bare,
-    List<String> unchecked) {
-
+    List<String> unchecked,
+    List<String> restricted) {
   /** The results of no probes. */
   static FirewallResults none(List<String> unchecked) {
-    return new FirewallResults(List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked);
+    return new FirewallResults(
+        List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked, List.of());
   }
 
   /** One finding for each kind of traffic, with a command for all firewalls that stop it. */
@@ -88,10 +90,7 @@ record FirewallResults(
       return "";
     }
     String ports =
-        probes.stream()
-            .map(probe -> probe.to().port() + "/" + probe.protocol())
-            .distinct()
-            .collect(Collectors.joining(", "));
+        probes.stream().map(FirewallProbe::port).distinct().collect(Collectors.joining(", "));
     boolean onlyIpv6 = probes.stream().allMatch(probe -> probe.to().isIpv6());
     return " (" + ports + (onlyIpv6 ? ", over IPv6" : "") + ")";
   }

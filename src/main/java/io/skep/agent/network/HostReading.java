@@ -74,7 +74,8 @@ final class HostReading {
           results.findings(commands),
           results.closedPorts(commands),
           results.unchecked(),
-          oldNetworks(subject.devices(), state.get().networks().values(), containers.last()));
+          oldNetworks(subject.devices(), state.get().networks().values(), containers.last()),
+          results.restricted());
     } finally {
       turn.unlock();
     }

@@ -129,7 +129,7 @@ final class Mesh {
         MeshAddresses.DEVICE,
         MeshAddresses.VXLAN,
         local,
-        mtu(),
+        mtu(endpoints.state()),
         "",
         MeshAddresses.mac(self.number()),
         addresses,
@@ -148,9 +148,10 @@ final class Mesh {
                         network != null && !network.pools().stream().allMatch(IpamPool::ofIpv4)));
   }
 
-  private int mtu() {
-    PacketSizes sizes = endpoints.state().sizes();
-    return endpoints.state().networks().values().stream()
+  /** The size of the largest packet in the mesh, in bytes. */
+  static int mtu(NetworkState state) {
+    PacketSizes sizes = state.sizes();
+    return state.networks().values().stream()
         .filter(OverlayNetwork::ingress)
         .mapToInt(sizes::inside)
         .findFirst()

@@ -78,7 +78,10 @@ final class MeshHooks {
       }
       """;
 
-  /** The bridges have the same subnets on all nodes, so their containers are masqueraded. */
+  /**
+   * The bridges have the same subnets on all nodes, so their containers are masqueraded. A probe
+   * that comes after its check must not reach a service.
+   */
   private static final String TRANSLATION =
       """
       chain arriving { type nat hook prerouting priority -101;
@@ -92,6 +95,7 @@ final class MeshHooks {
       fib daddr type local goto from_clients
       }
       chain from_nodes {
+      ip saddr PROBER drop
       meta l4proto . th dport vmap @own
       goto ranges_own
       }
@@ -168,6 +172,7 @@ final class MeshHooks {
     String optional = (names ? NO_REFUSAL : "") + (inTunnel.isEmpty() ? "" : ONLY_ENCRYPTED);
     return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + optional)
         .replace("SOURCE", inTunnel)
+        .replace("PROBER", MeshClient.ADDRESS)
         .replace("NAMES", OverlayNames.NAME_SERVER)
         .replace("PORT", String.valueOf(port))
         .replace("TUNNEL", Tunnel.DEVICE)

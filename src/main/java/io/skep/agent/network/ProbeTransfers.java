@@ -62,7 +62,7 @@ final class ProbeTransfers {
     }
   }
 
-  private static void close(SocketChannel client) {
+  static void close(SocketChannel client) {
     try {
       client.close();
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkEngine;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import java.util.Optional;
 public final class Requirements {
   private static final List<String> TOOLS = List.of("nft", "iptables", "nsenter", "unshare");
 
+  private static final int NET_ADMIN = 12;
+
   private static final Map<String, Integer> CAPABILITIES =
       Map.of(
           "CAP_NET_BIND_SERVICE",
           10,
           "CAP_NET_ADMIN",
-          12,
+          NET_ADMIN,
           "CAP_SYS_PTRACE",
           19,
           "CAP_SYS_ADMIN",
@@ -60,7 +63,7 @@ public final class Requirements {
         missing.add("the program " + tool);
       }
     }
-    long has = capabilities();
+    long has = capabilities("self", "CapEff:");
     CAPABILITIES.forEach(
         (name, bit) -> {
           if ((has >> bit & 1) == 0) {
@@ -89,11 +92,17 @@ public final class Requirements {
     return false;
   }
 
-  private static long capabilities() {
+  /** Whether a process can get the right to change its network settings. */
+  static boolean mayChangeNetwork(long pid) {
+    return (capabilities(Long.toString(pid), "CapBnd:") >> NET_ADMIN & 1) != 0;
+  }
+
+  private static long capabilities(String process, String set) {
     try {
-      return Files.readAllLines(Path.of("/proc/self/status")).stream()
-          .filter(line -> line.startsWith("CapEff:"))
-          .map(line -> Long.parseUnsignedLong(line.substring("CapEff:".length()).strip(), 16))
+      return Files.readAllLines(Path.of("/proc", process, "status"), StandardCharsets.ISO_8859_1)
+          .stream()
+          .filter(line -> line.startsWith(set))
+          .map(line -> Long.parseUnsignedLong(line.substring(set.length()).strip(), 16))
           .findFirst()
           .orElse(0L);
     } catch (IOException e) {

@@ -31,11 +31,12 @@ final class HostCheck {
   /**
    * Checks the hosts; blocks.
    *
-   * @param known the faults of the ways between them, which the report begins with
-   * @param closed those of them for which a host may know the command that helps
+   * @param found the faults of the ways between them, which the report begins with
    */
-  static NetworkReport of(
-      SwarmView view, List<NetworkFault> known, List<Closed> closed, AgentQuestions agents) {
+  static NetworkReport of(SwarmView view, PathCheck.Found found, AgentQuestions agents) {
+    List<NetworkFault> known = found.faults();
+    List<Closed> closed = found.closed();
+    List<TaskWays.Broken> ways = new ArrayList<>(found.ways());
     NodeFaults nodes = new NodeFaults(view);
     List<NetworkFault> unchecked = new ArrayList<>();
     Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
@@ -43,8 +44,12 @@ final class HostCheck {
       NodeId id = new NodeId(node.id());
       Release release = view.node(id).map(it -> it.value().release()).orElse(Release.FIRST);
       if (!release.supports(Feature.HOST_CHECKS)) {
-        unchecked.add(HostFindings.notUpgraded(nodes.name(id), release));
+        unchecked.add(HostFindings.notUpgraded(nodes.name(id), release, "its host was"));
       } else if (known.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
+        if (!release.supports(Feature.TASK_WAYS)) {
+          unchecked.add(
+              HostFindings.notUpgraded(nodes.name(id), release, "the ways to its tasks were"));
+        }
         List<Sender> unheard =
             closed.stream().filter(way -> way.to().equals(node)).map(HostCheck::sender).toList();
         asked.put(
@@ -64,13 +69,23 @@ final class HostCheck {
           unchecked.addAll(own.unchecked());
           oldLayout.addAll(own.oldLayout());
           if (answer instanceof HostReport report) {
+            ways.removeIf(way -> explains(report, node, way));
             closed.stream()
                 .filter(way -> way.to().equals(node))
                 .forEach(way -> exact.put(way.fault(), withCommand(way, report)));
           }
         });
     faults.replaceAll(fault -> exact.getOrDefault(fault, fault));
+    ways.forEach(way -> faults.add(way.fault()));
     return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
+  }
+
+  /** A port that is open to some clients only is closed to the probes on purpose. */
+  private static boolean explains(HostReport report, Peer node, TaskWays.Broken way) {
+    return (way.from().equals(node) || way.to().equals(node))
+        && (!report.problem().isEmpty()
+            || !report.blocked().isEmpty()
+            || report.restricted().contains(way.port()));
   }
 
   private static Sender sender(Closed way) {

@@ -60,10 +60,10 @@ public final class HostFindings {
         report.oldNetworks().stream().map(network -> oldLayout(node, id, network)).toList());
   }
 
-  static NetworkFault notUpgraded(String node, Release release) {
+  static NetworkFault notUpgraded(String node, Release release, String subject) {
     return finding(
         node,
-        "is not upgraded yet (Skep %s), so its host was not checked".formatted(release.version()),
+        "is not upgraded yet (Skep %s), so %s not checked".formatted(release.version(), subject),
         "upgrade it: docs/upgrading.md");
   }
 

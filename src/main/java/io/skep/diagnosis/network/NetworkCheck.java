@@ -2,6 +2,7 @@ package io.skep.diagnosis.network;
 
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.model.NodeId;
+import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.state.LiveView;
@@ -138,18 +139,21 @@ public final class NetworkCheck {
     List<NetworkFault> faults = new ArrayList<>(each.ofNodes());
     faults.addAll(each.ofClocks(clocksApart.get()));
     List<PathResults.Closed> closed = new ArrayList<>();
+    List<TaskWays.Broken> ways = new ArrayList<>();
+    Scope scope = round.withHosts ? Scope.TASKS : Scope.HOSTS;
     Map<Boolean, List<Peer>> byVersion =
         each.able().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));
     for (List<Peer> group : byVersion.values()) {
       // Nodes whose addresses are of different IP versions carry nothing to each other.
-      PathCheck.Found found = PathCheck.of(view, group, round.nodes, agents);
+      PathCheck.Found found = PathCheck.of(view, group, round.nodes, scope, agents);
       faults.addAll(found.faults());
       closed.addAll(found.closed());
+      ways.addAll(found.ways());
     }
     round.result.complete(new Result(view.nodes().size(), faults));
     if (round.withHosts) {
-      NetworkReport hosts = HostCheck.of(view, faults, closed, agents);
+      NetworkReport hosts = HostCheck.of(view, new PathCheck.Found(faults, closed, ways), agents);
       List<NetworkFault> ports =
           PublishFaults.of(NetworkFeed.all(view).services(), each.able(), agents);
       round.report.complete(hosts.with(ports).with(TaskFaults.of(live.current())));

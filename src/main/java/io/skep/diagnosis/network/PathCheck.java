@@ -13,10 +13,12 @@ import io.skep.protocol.AgentAnswer.Unable;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AgentQuestion.ClosePaths;
 import io.skep.protocol.AgentQuestion.OpenPaths;
+import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
 import io.skep.protocol.AgentQuestion.TryPaths;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
+import io.skep.protocol.TaskEnd;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -36,7 +39,7 @@ import java.util.function.Function;
  */
 final class PathCheck {
   /** Longer than a busy node needs for a step. */
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofSeconds(15);
 
   private static final String UNCHECKED = "cannot be checked: ";
 
@@ -44,8 +47,14 @@ final class PathCheck {
   private final Map<String, Peer> nodes = new LinkedHashMap<>();
   private final List<NetworkFault> faults = new ArrayList<>();
 
-  /** What a check has found; each closed port is among the faults too. */
-  record Found(List<NetworkFault> faults, List<PathResults.Closed> closed) {}
+  /**
+   * What a check has found.
+   *
+   * @param closed each is among the faults too
+   * @param ways to tasks, as far as no fault explains them
+   */
+  record Found(
+      List<NetworkFault> faults, List<PathResults.Closed> closed, List<TaskWays.Broken> ways) {}
 
   private PathCheck(AgentQuestions agents, List<Peer> nodes) {
     this.agents = agents;
@@ -57,7 +66,8 @@ final class PathCheck {
    *
    * @param wanted only ways that begin or end at one of them are tried
    */
-  static Found of(SwarmView view, List<Peer> nodes, Set<NodeId> wanted, AgentQuestions agents) {
+  static Found of(
+      SwarmView view, List<Peer> nodes, Set<NodeId> wanted, Scope scope, AgentQuestions agents) {
     List<OverlayNetwork> networks =
         view.shared().networks().keySet().stream()
             .flatMap(id -> NetworkFeed.network(view, id).stream())
@@ -65,31 +75,50 @@ final class PathCheck {
     PacketSizes sizes = PacketSizes.of(nodes);
     int mtu =
         networks.stream().mapToInt(sizes::needed).max().orElse(sizes.between()) - sizes.overhead();
-    boolean encrypted = networks.stream().anyMatch(OverlayNetwork::isEncrypted);
-    return new PathCheck(agents, nodes).run(NetworkFeed.port(view), mtu, encrypted, wanted);
+    OpenPaths question = new OpenPaths(NetworkFeed.port(view), mtu, nodes, scope);
+    return new PathCheck(agents, nodes).run(question, networks, wanted);
   }
 
-  private Found run(int port, int mtu, boolean encrypted, Set<NodeId> wanted) {
-    List<Peer> all = List.copyOf(nodes.values());
-    Map<String, PathsOpen> open = ask(PathsOpen.class, id -> new OpenPaths(port, mtu, all));
+  private Found run(OpenPaths question, List<OverlayNetwork> networks, Set<NodeId> wanted) {
+    boolean encrypted = networks.stream().anyMatch(OverlayNetwork::isEncrypted);
+    Map<String, PathsOpen> open = ask(PathsOpen.class, id -> question);
+    Map<String, List<TaskEnd>> offered = new TreeMap<>();
+    open.forEach((id, answer) -> offered.put(id, answer.tasks()));
     Map<String, Map<String, Path>> tried = new HashMap<>();
-    ask(PathsTried.class, id -> new TryPaths(number(open, id), partners(id, wanted)))
-        .forEach((id, answer) -> tried.put(id, answer.paths()));
+    Map<String, List<TaskEnd.Lost>> lost = new HashMap<>();
+    ask(
+            PathsTried.class,
+            id -> new TryPaths(number(open, id), partners(id, wanted), TaskWays.of(id, offered)))
+        .forEach(
+            (id, answer) -> {
+              tried.put(id, answer.paths());
+              lost.put(id, answer.lost());
+            });
+    Map<String, List<String>> ended = new HashMap<>();
     Map<String, Set<String>> heard = new HashMap<>();
     Map<String, Encryption> encryption = new HashMap<>();
     ask(PathsClosed.class, id -> new ClosePaths(number(open, id)))
         .forEach(
             (id, answer) -> {
               heard.put(id, Set.copyOf(answer.heard()));
+              ended.put(id, answer.ended());
               if (encrypted && answer.encryption() != null) {
                 encryption.put(id, answer.encryption());
               }
             });
     Map<String, String> devices = new HashMap<>();
     open.forEach((id, answer) -> devices.put(id, answer.device()));
-    PathResults results = new PathResults(port, mtu, nodes, devices, tried, heard, encryption);
+    PathResults results =
+        new PathResults(question.port(), question.mtu(), nodes, devices, tried, heard, encryption);
     faults.addAll(results.faults());
-    return new Found(faults, results.closedPorts());
+    Map<String, String> names = new HashMap<>();
+    networks.forEach(network -> names.put(network.id(), network.name()));
+    return new Found(
+        faults,
+        results.closedPorts(),
+        TaskWays.broken(nodes, lost, ended, names).stream()
+            .filter(way -> faults.stream().noneMatch(way::isExplainedBy))
+            .toList());
   }
 
   /** Whether this fault says that the node did not take part. */

@@ -145,14 +145,15 @@ final class FirewallRulesTest {
     Map<Firewall, List<FirewallProbe>> stoppers =
         Map.of(both.getFirst(), lost, both.getLast(), lost);
     assertThat(
-            new FirewallResults(both, lost, stoppers, Set.copyOf(lost), List.of(), List.of())
+            new FirewallResults(
+                    both, lost, stoppers, Set.copyOf(lost), List.of(), List.of(), List.of())
                 .findings(COMMANDS))
         .singleElement()
         .extracting(Blocked::command)
         .asString()
         .matches("nft '.*' && iptables-nft .*");
     assertThat(
-            new FirewallResults(both, lost, stoppers, Set.of(), List.of(), List.of())
+            new FirewallResults(both, lost, stoppers, Set.of(), List.of(), List.of(), List.of())
                 .findings(COMMANDS))
         .extracting(Blocked::command)
         .containsExactly("");

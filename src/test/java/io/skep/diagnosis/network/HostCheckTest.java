@@ -28,12 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What managers ask nodes about their hosts, and what they make of the answers. */
 final class HostCheckTest {
   private static final HostReport WELL =
-      new HostReport("", List.of(), List.of(), List.of(), List.of(), List.of());
+      new HostReport("", List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
   private final World world = new World();
   private final Map<String, AgentQuestion> asked = new HashMap<>();
@@ -48,10 +49,14 @@ final class HostCheckTest {
 
   /** Questions and answers pass the wire. Nodes without an answer here are silent. */
   private NetworkReport check(Map<String, AgentAnswer> answers, Closed... closed) {
+    List<NetworkFault> faults = List.of(closed).stream().map(Closed::fault).toList();
+    return check(answers, new PathCheck.Found(faults, List.of(closed), List.of()));
+  }
+
+  private NetworkReport check(Map<String, AgentAnswer> answers, PathCheck.Found found) {
     return HostCheck.of(
         world.view(),
-        List.of(closed).stream().map(Closed::fault).toList(),
-        List.of(closed),
+        found,
         (node, question, limit) -> {
           asked.put(node.value(), ((Frame.Ask) sent(new Frame.Ask(1, question))).question());
           return CompletableFuture.completedFuture(
@@ -85,7 +90,13 @@ final class HostCheckTest {
     List<Blocked> blocked = List.of(new Blocked("ufw stops it", "ufw allow 1"));
     HostReport said =
         new HostReport(
-            "nft:\n\u001b[2Jfails", List.of("22/tcp"), blocked, List.of(), List.of(), List.of());
+            "nft:\n\u001b[2Jfails",
+            List.of("22/tcp"),
+            blocked,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of());
     List<NetworkFault> faults = check(Map.of("n1", said)).faults();
     assertThat(faults)
         .extracting(NetworkFault::problem)
@@ -108,6 +119,7 @@ final class HostCheckTest {
             List.of(),
             List.of(new ClosedPort(sender, "ufw allow 4789")),
             List.of(),
+            List.of(),
             List.of());
     NetworkReport report =
         check(
@@ -128,7 +140,10 @@ final class HostCheckTest {
             new OldNetwork("back", List.of("web.1"), List.of()),
             new OldNetwork("a;b", List.of(), List.of("shell")));
     NetworkReport report =
-        check(Map.of("n1", new HostReport("", List.of(), List.of(), List.of(), List.of(), old)));
+        check(
+            Map.of(
+                "n1",
+                new HostReport("", List.of(), List.of(), List.of(), List.of(), old, List.of())));
     assertThat(report.faults()).isEmpty();
     assertThat(report.oldLayout())
         .containsExactly(
@@ -142,5 +157,32 @@ final class HostCheckTest {
                 "",
                 "network a;b has the old layout; plain containers: shell",
                 "on host1: docker network disconnect 'a;b' shell && docker network connect 'a;b' shell"));
+  }
+
+  @Test
+  void aBrokenWayIsAFaultUnlessAFirewallExplainsIt() {
+    Peer one = join(1, Release.CURRENT);
+    Peer two = join(2, Release.CURRENT);
+    List<TaskWays.Broken> ways =
+        Stream.of("80/tcp", "5432/tcp")
+            .map(
+                port ->
+                    new TaskWays.Broken(
+                        one, two, port, new NetworkFault("host1", "host2", port, "")))
+            .toList();
+    PathCheck.Found found = new PathCheck.Found(List.of(), List.of(), ways);
+    HostReport restricting =
+        new HostReport(
+            "", List.of(), List.of(), List.of(), List.of(), List.of(), List.of("5432/tcp"));
+    List<Blocked> blocked = List.of(new Blocked("ufw stops it", "ufw allow 1"));
+    HostReport blocking =
+        new HostReport("", List.of(), blocked, List.of(), List.of(), List.of(), List.of());
+
+    assertThat(check(Map.of("n1", WELL, "n2", restricting), found).faults())
+        .extracting(NetworkFault::problem)
+        .containsExactly("80/tcp");
+    assertThat(check(Map.of("n1", blocking, "n2", WELL), found).faults())
+        .extracting(NetworkFault::problem)
+        .containsExactly("ufw stops it");
   }
 }

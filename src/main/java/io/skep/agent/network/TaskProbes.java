@@ -1,0 +1,228 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.PacketSizes;
+import io.skep.agent.netlink.ContainerSockets;
+import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.agent.network.MeshClient.Arrival;
+import io.skep.model.spec.PortConfig;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.protocol.OverlayNetwork;
+import io.skep.protocol.TaskEnd;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.NetworkChannel;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries the ways that real traffic takes: from a task to one in the same network, and from a client
+ * through the routing mesh to a task. The sockets are in the network namespaces of running
+ * containers, whose programs notice nothing.
+ */
+final class TaskProbes implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskProbes.class);
+
+  private final Peer self;
+  private final NetworkState state;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<Closeable> sockets = new ArrayList<>();
+  private final List<TaskEnd> ends = new ArrayList<>();
+  private final List<Arrival> arrivals = new ArrayList<>();
+  private final Set<NetworkedContainer> used = new HashSet<>();
+
+  /** The container that sends the probes of each network. */
+  private final Map<String, NetworkedContainer> clients = new HashMap<>();
+
+  private @Nullable MeshClient outside;
+
+  TaskProbes(Peer self, NetworkState state) {
+    this.self = self;
+    this.state = state;
+  }
+
+  /** Begins to answer in these containers, and returns where. */
+  List<TaskEnd> open(List<NetworkedContainer> running) throws IOException, InterruptedException {
+    // A container that may have a firewall of its own is taken only if there is no other.
+    Map<Boolean, List<NetworkedContainer>> byRights =
+        running.stream()
+            .filter(container -> isReady(container, state))
+            .sorted(Comparator.comparing(NetworkedContainer::name))
+            .collect(Collectors.partitioningBy(each -> Requirements.mayChangeNetwork(each.pid())));
+    List<NetworkedContainer> plain = byRights.getOrDefault(false, List.of());
+    List<NetworkedContainer> all = new ArrayList<>(plain);
+    all.addAll(byRights.getOrDefault(true, List.of()));
+    all.forEach(this::behindMesh);
+    all.forEach(container -> inNetworks(container, id -> !clients.containsKey(id)));
+    plain.forEach(container -> inNetworks(container, id -> !container.equals(clients.get(id))));
+    if (!Mesh.ports(state).isEmpty()) {
+      outside = new MeshClient();
+      outside.connect(self.number(), arrivals);
+    }
+    return List.copyOf(ends);
+  }
+
+  private static boolean isReady(NetworkedContainer container, NetworkState state) {
+    TaskEndpoint task = state.tasks().get(container.task());
+    return (container.task().isEmpty() || (task != null && task.ready()))
+        && ProcessHandle.of(container.pid()).isPresent();
+  }
+
+  private static String name(NetworkedContainer container) {
+    return container.task().isEmpty()
+        ? container.name()
+        : container.name().replace("." + container.task(), "");
+  }
+
+  private void inNetworks(NetworkedContainer container, Predicate<String> chosen) {
+    for (String network : Overlays.of(container).stream().filter(chosen).sorted().toList()) {
+      String address = container.addresses().getOrDefault(network, "");
+      for (String protocol : List.of("tcp", "udp")) {
+        listen(container, protocol, address)
+            .ifPresent(
+                port -> {
+                  ends.add(
+                      new TaskEnd(self.id(), name(container), network, address, protocol, port));
+                  clients.putIfAbsent(network, container);
+                });
+      }
+    }
+  }
+
+  /**
+   * One task of a service stands for all on this node, and its first port for all of a protocol.
+   */
+  private void behindMesh(NetworkedContainer container) {
+    TaskEndpoint task = state.tasks().get(container.task());
+    ServiceEndpoint service = task == null ? null : state.services().get(task.service());
+    String address = container.addresses().get(NetworkEngine.MESH);
+    if (service == null || address == null) {
+      return;
+    }
+    for (String protocol : List.of("tcp", "udp")) {
+      PortConfig port =
+          service.ports().stream()
+              .filter(each -> PublishedPort.of(each).protocol().equals(protocol))
+              .filter(each -> each.publishedPort() > 0 && each.targetPort() > 0)
+              .findFirst()
+              .orElse(null);
+      if (port == null || arrivals.size() >= TaskEnd.MOST_PER_NODE / 2) {
+        continue;
+      }
+      int published = (int) port.publishedPort();
+      if (ends.stream()
+          .noneMatch(end -> end.port() == published && end.protocol().equals(protocol))) {
+        listen(container, protocol, address)
+            .ifPresent(
+                socket -> {
+                  ends.add(new TaskEnd(self.id(), name(container), "", "", protocol, published));
+                  arrivals.add(
+                      new Arrival(protocol, published, address, (int) port.targetPort(), socket));
+                });
+      }
+    }
+  }
+
+  /** Returns the port; empty if the container has ended, or has a network stack of its own. */
+  private OptionalInt listen(NetworkedContainer container, String protocol, String address) {
+    if (ends.size() >= TaskEnd.MOST_PER_NODE) {
+      return OptionalInt.empty();
+    }
+    try {
+      NetworkChannel socket =
+          ContainerSockets.open(container.pid(), () -> Echoes.listen(protocol, address));
+      sockets.add(socket);
+      used.add(container);
+      threads.execute(() -> Echoes.serve(socket, threads));
+      return OptionalInt.of(((InetSocketAddress) socket.getLocalAddress()).getPort());
+    } catch (IOException e) {
+      LOG.debug("container {} takes no probes", container.name(), e);
+      return OptionalInt.empty();
+    }
+  }
+
+  /** Begins to try the ways to these, all at the same time. */
+  List<CompletableFuture<Optional<TaskEnd.Lost>>> probe(List<TaskEnd> targets) {
+    PacketSizes sizes = state.sizes();
+    return targets.stream()
+        .map(end -> CompletableFuture.supplyAsync(() -> attempt(end, sizes), threads))
+        .toList();
+  }
+
+  private Optional<TaskEnd.Lost> attempt(TaskEnd end, PacketSizes sizes) {
+    NetworkedContainer client = clients.get(end.network());
+    OverlayNetwork network = state.networks().get(end.network());
+    Peer node = state.nodes().get(end.node());
+    MeshClient mesh = outside;
+    boolean encrypted = Tunnel.hasMesh(state.networks().values());
+    if (end.behindMesh()
+        && mesh != null
+        && node != null
+        && !Tunnel.underlay(node, encrypted).isEmpty()) {
+      InetSocketAddress to = MeshClient.calling(node.number(), end.port());
+      return attempt(end, "", mesh.pid(), MeshClient.ADDRESS, to, Mesh.mtu(state));
+    }
+    if (client == null || network == null) {
+      return Optional.empty();
+    }
+    InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(end.address()), end.port());
+    String from = client.addresses().getOrDefault(end.network(), "");
+    return attempt(end, name(client), client.pid(), from, to, sizes.inside(network));
+  }
+
+  private static Optional<TaskEnd.Lost> attempt(
+      TaskEnd end, String client, long pid, String from, InetSocketAddress to, int mtu) {
+    Echoes.Outcome outcome;
+    try {
+      outcome =
+          Echoes.send(
+              ContainerSockets.open(pid, () -> Echoes.client(end.protocol(), from)), to, mtu);
+    } catch (IOException e) {
+      outcome = Echoes.Outcome.NOTHING;
+    }
+    return outcome == Echoes.Outcome.ALL
+        ? Optional.empty()
+        : Optional.of(new TaskEnd.Lost(end, client, outcome == Echoes.Outcome.SMALL));
+  }
+
+  /** The names of those that have taken part and have stopped since, or are about to. */
+  List<String> ended(NetworkState now) {
+    return used.stream()
+        .filter(container -> !isReady(container, now))
+        .map(TaskProbes::name)
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    try (MeshClient _ = outside) {
+      for (Closeable socket : sockets) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      LOG.debug("the probes of tasks did not end", e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

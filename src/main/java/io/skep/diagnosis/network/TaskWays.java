@@ -1,0 +1,122 @@
+package io.skep.diagnosis.network;
+
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.NetworkMtu;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.TaskEnd;
+import io.skep.protocol.TaskEnd.Lost;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Chooses the ways to tasks that each node tries, and names those on which packets were lost. */
+final class TaskWays {
+  /** In a larger swarm, a node tries the nodes that follow it, so that each is tried by some. */
+  static final int MOST_PER_NODE = 256;
+
+  private static final String MANUAL = "docs/hosts.md";
+
+  private TaskWays() {}
+
+  /**
+   * A way that has failed.
+   *
+   * @param port the published port, as in {@code 80/tcp}; empty for an overlay network
+   */
+  record Broken(Peer from, Peer to, String port, NetworkFault fault) {
+    /** Whether a fault between the same hosts says why. */
+    boolean isExplainedBy(NetworkFault other) {
+      Set<String> names = new HashSet<>(List.of(from.name(), to.name()));
+      return names.contains(other.from()) && (other.to().isEmpty() || names.contains(other.to()));
+    }
+  }
+
+  /**
+   * Returns what a node tries: the tasks of other nodes in its networks, and all behind the mesh.
+   *
+   * @param offered by each node, in the same order for all
+   */
+  static List<TaskEnd> of(String node, Map<String, List<TaskEnd>> offered) {
+    Set<String> networks =
+        offered.getOrDefault(node, List.of()).stream()
+            .map(TaskEnd::network)
+            .collect(Collectors.toSet());
+    List<String> nodes = new ArrayList<>(offered.keySet());
+    Collections.rotate(nodes, -nodes.indexOf(node) - 1);
+    // The first task of each node and network comes before the second of any.
+    List<TaskEnd> first = new ArrayList<>();
+    List<TaskEnd> further = new ArrayList<>();
+    for (int i = 0; i < nodes.size() && first.size() < MOST_PER_NODE; i++) {
+      Set<String> seen = new HashSet<>();
+      for (TaskEnd end : offered.getOrDefault(nodes.get(i), List.of())) {
+        if (end.behindMesh() || (networks.contains(end.network()) && !end.node().equals(node))) {
+          (seen.add(end.network() + end.protocol()) ? first : further).add(end);
+        }
+      }
+    }
+    return Stream.concat(first.stream(), further.stream()).limit(MOST_PER_NODE).toList();
+  }
+
+  /**
+   * Returns one fault for each pair of nodes and each network or port.
+   *
+   * @param nodes those that have taken part to the end, by id
+   * @param lost by the node that has tried
+   * @param ended the tasks that have stopped meanwhile, by node
+   * @param networks their names by id
+   */
+  static List<Broken> broken(
+      Map<String, Peer> nodes,
+      Map<String, List<Lost>> lost,
+      Map<String, List<String>> ended,
+      Map<String, String> networks) {
+    Map<List<String>, Broken> all = new LinkedHashMap<>();
+    for (Peer from : nodes.values()) {
+      for (Lost way : lost.getOrDefault(from.id(), List.of())) {
+        TaskEnd end = way.end();
+        Peer to = nodes.get(end.node());
+        if (to != null
+            && !ended.getOrDefault(to.id(), List.of()).contains(end.task())
+            && !ended.getOrDefault(from.id(), List.of()).contains(way.client())) {
+          String port = end.behindMesh() ? end.port() + "/" + end.protocol() : "";
+          String network = networks.getOrDefault(end.network(), end.network());
+          NetworkFault fault =
+              new NetworkFault(
+                  from.name(), to.name(), PlainText.line(problem(way, port, network)), remedy(way));
+          all.putIfAbsent(
+              List.of(from.id(), to.id(), end.network(), port), new Broken(from, to, port, fault));
+        }
+      }
+    }
+    return List.copyOf(all.values());
+  }
+
+  private static String problem(Lost way, String port, String network) {
+    String client =
+        way.end().behindMesh() ? "a client of the published port " + port : way.client();
+    String where =
+        way.end().behindMesh()
+            ? ""
+            : " in network %s (%s)".formatted(network, way.end().protocol());
+    return (way.onlyLarge()
+            ? "full-sized packets between %s and %s are lost%s"
+            : "%s gets no answer from %s%s")
+        .formatted(client, way.end().task(), where);
+  }
+
+  private static String remedy(Lost way) {
+    if (way.onlyLarge()) {
+      return "create %s with a smaller --opt %s, or look for a filter of large packets on both hosts"
+          .formatted(way.end().behindMesh() ? "ingress" : "the network", NetworkMtu.OPTION);
+    }
+    return way.end().behindMesh()
+        ? "look for routing rules (ip rule) and filters that concern vxm on both hosts: " + MANUAL
+        : "look for filters on both hosts and inside these containers: " + MANUAL;
+  }
+}
