@@ -120,6 +120,11 @@ public interface ContainerNetworks extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** On which ways to other nodes large packets are lost, in words; empty if on none. */
+  default Optional<String> packetLoss() {
+    return Optional.empty();
+  }
+
   /** Why this node can carry other networks, but not this one, in words; empty if it can. */
   Optional<String> obstacle(OverlayNetwork network);
 

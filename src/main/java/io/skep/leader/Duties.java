@@ -16,6 +16,7 @@ import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
+import io.skep.diagnosis.network.PacketSizeWatch;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
@@ -130,6 +131,7 @@ public final class Duties {
     all.add(retention(term, manager));
     all.add(webhooks(term, manager));
     all.add(lastOutput(manager));
+    all.add(packetSizes(term, manager));
     all.add(
         Duty.of(
             "pulls-ahead",
@@ -244,6 +246,16 @@ public final class Duties {
           }
         };
     return Duty.of("clocks", _ -> Rounds.quick(CLOCKS, compare));
+  }
+
+  private static Duty<?> packetSizes(Term term, Manager manager) {
+    return Duty.of(
+        "packet-sizes",
+        _ ->
+            Rounds.blocking(
+                Thread.ofVirtual().name("packet-sizes"),
+                PacketSizeWatch.PAUSE,
+                _ -> new PacketSizeWatch(term.view(), manager.questions())));
   }
 
   private static Duty<?> refusals(Term term, Manager manager) {

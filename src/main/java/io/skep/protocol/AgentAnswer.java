@@ -59,7 +59,9 @@ public sealed interface AgentAnswer
    * @param device the network device that its own ones leave by; empty if it is not known
    * @param tasks where its tasks answer
    */
-  record PathsOpen(long check, String device, List<TaskEnd> tasks) implements AgentAnswer {
+  record PathsOpen(
+      long check, String device, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
+      implements AgentAnswer {
     /** Takes an absent list as empty. */
     public PathsOpen {
       tasks = tasks == null ? List.of() : List.copyOf(tasks);
@@ -67,7 +69,9 @@ public sealed interface AgentAnswer
   }
 
   /** What became of the probes, by the id of the node that they were sent to. */
-  record PathsTried(Map<String, Path> paths, List<TaskEnd.Lost> lost) implements AgentAnswer {
+  record PathsTried(
+      Map<String, Path> paths, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd.Lost> lost)
+      implements AgentAnswer {
     /** Copies the collections. */
     public PathsTried {
       lost = lost == null ? List.of() : List.copyOf(lost);
@@ -81,7 +85,10 @@ public sealed interface AgentAnswer
    * @param encryption the same for encrypted networks; null from daemons that do not look
    * @param ended the names of the tasks that have stopped during the check
    */
-  record PathsClosed(List<String> heard, @Nullable Encryption encryption, List<String> ended)
+  record PathsClosed(
+      List<String> heard,
+      @Nullable Encryption encryption,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> ended)
       implements AgentAnswer {
     /** Copies the lists. */
     public PathsClosed {

@@ -7,7 +7,6 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,19 +81,23 @@ public sealed interface AgentQuestion {
    * @param port the UDP port that carries them
    * @param mtu the size of the largest packet that must pass, in bytes
    * @param nodes all that take part, with the asked one
+   * @param scope null to try the ways between the hosts
    */
-  record OpenPaths(int port, int mtu, List<Peer> nodes, Scope scope) implements AgentQuestion {
-    /** What is tried. */
+  record OpenPaths(int port, int mtu, List<Peer> nodes, @Nullable Scope scope)
+      implements AgentQuestion {
+    /** What else is tried. */
     public enum Scope {
-      /** The ways between the hosts. */
-      HOSTS,
-      /** Those, and the ways to tasks; nodes before format 4 leave these out. */
-      TASKS
+      /** The ways to tasks too; nodes before format 4 leave these out. */
+      TASKS,
+      /**
+       * Only the size of the packets that pass between the hosts, beside any other check. The node
+       * reports a loss as its condition. Only asked in a swarm of format 4.
+       */
+      SIZES
     }
 
-    /** Copies the list; earlier releases name no scope. */
+    /** Copies the list. */
     public OpenPaths {
-      scope = Objects.requireNonNullElse(scope, Scope.HOSTS);
       nodes = List.copyOf(nodes);
     }
   }
@@ -104,7 +107,9 @@ public sealed interface AgentQuestion {
    *
    * @param check the number from {@link AgentAnswer.PathsOpen}
    */
-  record TryPaths(long check, List<String> to, List<TaskEnd> tasks) implements AgentQuestion {
+  record TryPaths(
+      long check, List<String> to, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
+      implements AgentQuestion {
     /** Copies the lists. */
     public TryPaths {
       tasks = tasks == null ? List.of() : List.copyOf(tasks);

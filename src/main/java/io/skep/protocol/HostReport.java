@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.protocol.AgentQuestion.Sender;
 import java.util.List;
 
@@ -22,7 +23,7 @@ public record HostReport(
     List<ClosedPort> closed,
     List<String> unchecked,
     List<OldNetwork> oldNetworks,
-    List<String> restricted)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> restricted)
     implements AgentAnswer {
   /** Copies the lists. */
   public HostReport {

@@ -75,23 +75,28 @@ final class FrameCodecTest {
                 4789,
                 1450,
                 List.of(new NetworkUpdate.Peer("n1", "m1", "10.0.0.1", 1, false, "")),
-                AgentQuestion.OpenPaths.Scope.TASKS)),
-        new Frame.Ask(8, new AgentQuestion.TryPaths(2, List.of("n1"), List.of(END))),
+                null)),
+        new Frame.Ask(8, new AgentQuestion.TryPaths(2, List.of("n1"), List.of())),
         new Frame.Ask(9, new AgentQuestion.ClosePaths(2)),
-        new Frame.Answer(7, new AgentAnswer.PathsOpen(2, "eth0", List.of(END))),
+        new Frame.Answer(7, new AgentAnswer.PathsOpen(2, "eth0", List.of())),
         new Frame.Answer(
             8,
             new AgentAnswer.PathsTried(
-                Map.of("n1", new AgentAnswer.Path(true, 1450, true)),
-                List.of(new TaskEnd.Lost(END, "", true)))),
-        new Frame.Answer(9, new AgentAnswer.PathsClosed(List.of("n1"), null, List.of("web.1"))),
+                Map.of("n1", new AgentAnswer.Path(true, 1450, true)), List.of())),
+        new Frame.Answer(9, new AgentAnswer.PathsClosed(List.of("n1"), null, List.of())),
         new Frame.Answer(9, new AgentAnswer.Unable("this node lacks the program nft")),
         new Frame.Answer(
             9,
             new AgentAnswer.PathsClosed(
                 List.of("n1"), new AgentAnswer.Encryption("", List.of("n1")), List.of())),
         new Frame.Pace(4),
-        new Frame.Tunnel("u1", "10.0.0.1:2377"));
+        new Frame.Tunnel("u1", "10.0.0.1:2377"),
+        new Frame.Ask(
+            7,
+            new AgentQuestion.OpenPaths(
+                4789, 1450, List.of(), AgentQuestion.OpenPaths.Scope.TASKS)),
+        new Frame.Answer(
+            8, new AgentAnswer.PathsTried(Map.of(), List.of(new TaskEnd.Lost(END, "", true)))));
   }
 
   @ParameterizedTest
@@ -152,17 +157,5 @@ final class FrameCodecTest {
     Assignments order = new Assignments(3, 9, true, List.of(), List.of());
     assertThat(FrameCodec.parts(order)).hasSize(1);
     assertThat(new AssignmentAssembler().add(FrameCodec.parts(order).getFirst())).contains(order);
-  }
-
-  @Test
-  void aCheckOfAnEarlierLeaderTriesOnlyTheHosts() {
-    String question = "{\"q\":\"open-paths\",\"port\":4789,\"mtu\":1450,\"nodes\":[]}";
-
-    assertThat(FrameCodec.decode("{\"t\":\"ask\",\"id\":1,\"question\":" + question + "}"))
-        .contains(
-            new Frame.Ask(
-                1,
-                new AgentQuestion.OpenPaths(
-                    4789, 1450, List.of(), AgentQuestion.OpenPaths.Scope.HOSTS)));
   }
 }

@@ -4,18 +4,20 @@ import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestion.OpenPaths;
 import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.TaskEnd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Answers what managers ask to find faults in the swarm's networks. Thread-safe. */
 final class FaultFinder implements AutoCloseable {
@@ -28,10 +30,18 @@ final class FaultFinder implements AutoCloseable {
   private final KernelRoutes routes = new KernelRoutes();
   private volatile HostReading host;
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
-  private @Nullable Check running;
+  private volatile LargePackets largePackets = LargePackets.PASS;
+
+  /** By whether it tries only sizes, which the leader does by itself. Guarded by this. */
+  private final Map<Boolean, Check> running = new HashMap<>();
+
   private long checks;
 
-  private record Check(long number, PathProbes hosts, TaskProbes tasks) {}
+  private record Check(long number, OpenPaths question, PathProbes hosts, TaskProbes tasks) {
+    boolean onlySizes() {
+      return question.scope() == Scope.SIZES;
+    }
+  }
 
   FaultFinder(NodeId self, LocalContainers containers, TunnelKeys keys) {
     this.self = self;
@@ -73,10 +83,18 @@ final class FaultFinder implements AutoCloseable {
     }
   }
 
-  private static AgentAnswer probe(Check check, AgentQuestion.TryPaths wanted)
+  /** Which large packets of this node are lost, in words; empty if none are. */
+  Optional<String> packetLoss() {
+    return largePackets.loss(System.nanoTime());
+  }
+
+  private AgentAnswer probe(Check check, AgentQuestion.TryPaths wanted)
       throws IOException, InterruptedException {
     var ways = check.tasks().probe(wanted.tasks());
     Map<String, AgentAnswer.Path> paths = check.hosts().probe(wanted.to());
+    if (check.onlySizes()) {
+      largePackets = LargePackets.of(check.question(), paths, System.nanoTime());
+    }
     return new AgentAnswer.PathsTried(
         paths, ways.stream().flatMap(way -> way.join().stream()).toList());
   }
@@ -91,16 +109,15 @@ final class FaultFinder implements AutoCloseable {
   }
 
   private synchronized Check opened(long wanted) {
-    Check now = running;
-    if (now == null || wanted != now.number()) {
-      throw new IllegalStateException("another check has ended this one");
-    }
-    return now;
+    return running.values().stream()
+        .filter(check -> check.number() == wanted)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("another check has ended this one"));
   }
 
   private synchronized AgentAnswer open(AgentQuestion.OpenPaths wanted)
       throws IOException, InterruptedException {
-    close();
+    Optional.ofNullable(running.get(wanted.scope() == Scope.SIZES)).ifPresent(this::close);
     Peer own =
         wanted.nodes().stream()
             .filter(peer -> peer.id().equals(self.value()))
@@ -111,9 +128,9 @@ final class FaultFinder implements AutoCloseable {
         NetworkInterface.getByInetAddress(InetAddress.ofLiteral(own.address()));
     // Behind NAT, this host does not have the address that others use for it.
     String local = device == null ? "" : own.address();
-    PathProbes hosts = PathProbes.open(own, others, local, wanted.port(), wanted.mtu());
-    Check check = new Check(++checks, hosts, new TaskProbes(own, state.get()));
-    running = check;
+    PathProbes hosts = PathProbes.open(own, others, local, wanted);
+    Check check = new Check(++checks, wanted, hosts, new TaskProbes(own, state.get()));
+    running.put(check.onlySizes(), check);
     CompletableFuture.delayedExecutor(LONGEST_SECONDS, TimeUnit.SECONDS)
         .execute(() -> close(check));
     List<TaskEnd> ends =
@@ -122,17 +139,14 @@ final class FaultFinder implements AutoCloseable {
   }
 
   private synchronized void close(Check old) {
-    if (old.equals(running)) {
-      close();
+    if (running.remove(old.onlySizes(), old)) {
+      old.tasks().close();
+      old.hosts().close();
     }
   }
 
   @Override
   public synchronized void close() {
-    if (running != null) {
-      running.tasks().close();
-      running.hosts().close();
-      running = null;
-    }
+    List.copyOf(running.values()).forEach(this::close);
   }
 }

@@ -195,6 +195,11 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
+  public Optional<String> packetLoss() {
+    return faults.packetLoss();
+  }
+
+  @Override
   public Optional<String> obstacle(OverlayNetwork network) {
     return network.isEncrypted() && !keys.missing().isEmpty()
         ? Optional.of("network " + network.name() + " is encrypted, and " + keys.missing())

@@ -1,6 +1,9 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.Links;
 import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion.OpenPaths;
+import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +55,10 @@ final class PathProbes implements AutoCloseable {
   private final Map<String, Integer> numbers = new HashMap<>();
   private final ProbeDevice device;
   private final ProbeSockets sockets;
-  private final TunnelProbes tunnel;
+
+  /** Null if only the sizes of packets are tried. */
+  private final @Nullable TunnelProbes tunnel;
+
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   /** The largest packet that each node has confirmed, by its number; 0 for a split one. */
@@ -65,7 +72,7 @@ final class PathProbes implements AutoCloseable {
       Collection<Peer> others,
       ProbeDevice device,
       ProbeSockets sockets,
-      TunnelProbes tunnel) {
+      @Nullable TunnelProbes tunnel) {
     this.self = self.number();
     this.mtu = mtu;
     this.device = device;
@@ -78,20 +85,24 @@ final class PathProbes implements AutoCloseable {
    * Gets ready for probes.
    *
    * @param local the address from which this host sends; empty for any
-   * @param port the UDP port of overlay networks
-   * @param mtu the size of the largest packet that must pass, in bytes
    * @throws IllegalStateException with the words of the kernel's tools if that fails
    */
-  static PathProbes open(Peer self, Collection<Peer> others, String local, int port, int mtu)
+  static PathProbes open(Peer self, Collection<Peer> others, String local, OpenPaths wanted)
       throws IOException, InterruptedException {
     ProbeNamespace.Opened<ProbeSockets> opened =
         ProbeNamespace.open(() -> ProbeSockets.open(others.stream().map(Peer::number).toList()));
     ProbeDevice device = new ProbeDevice(opened.namespace(), self, others);
-    TunnelProbes tunnel = new TunnelProbes(self, others, port);
-    PathProbes probes = new PathProbes(self, mtu, others, device, opened.sockets(), tunnel);
+    boolean onlySizes = wanted.scope() == Scope.SIZES;
+    TunnelProbes tunnel = onlySizes ? null : new TunnelProbes(self, others, wanted.port());
+    PathProbes probes =
+        new PathProbes(self, wanted.mtu(), others, device, opened.sockets(), tunnel);
     try {
-      device.create(local, port, mtu);
-      tunnel.listen();
+      // The VXLAN network identifiers follow that of the routing mesh.
+      long id = MeshAddresses.VXLAN + (onlySizes ? 2 : 1);
+      device.create(new Links.Vxlan(id, wanted.port(), local), wanted.mtu());
+      if (tunnel != null) {
+        tunnel.listen();
+      }
     } catch (IOException | RuntimeException | InterruptedException e) {
       probes.close();
       throw e;
@@ -111,7 +122,9 @@ final class PathProbes implements AutoCloseable {
         trials.put(node, threads.submit(() -> path(number)));
       }
     }
-    tunnel.send(nodes);
+    if (tunnel != null) {
+      tunnel.send(nodes);
+    }
     Map<String, AgentAnswer.Path> paths = new HashMap<>();
     for (Map.Entry<String, Future<AgentAnswer.Path>> trial : trials.entrySet()) {
       try {
@@ -130,7 +143,7 @@ final class PathProbes implements AutoCloseable {
 
   /** The nodes whose packets reach the port of the encrypted tunnel. */
   List<String> heardByTunnel() throws InterruptedException {
-    return tunnel.heard();
+    return tunnel == null ? List.of() : tunnel.heard();
   }
 
   private AgentAnswer.Path path(int node) throws IOException, InterruptedException {
@@ -141,7 +154,9 @@ final class PathProbes implements AutoCloseable {
     InetSocketAddress to = ProbeDevice.direct(node);
     boolean transfers =
         largest == mtu
-            && ProbeTransfers.succeeds(Objects.requireNonNull(sockets.clients().get(node)), to);
+            && (tunnel == null
+                || ProbeTransfers.succeeds(
+                    Objects.requireNonNull(sockets.clients().get(node)), to));
     return new AgentAnswer.Path(true, largest, transfers);
   }
 
@@ -220,7 +235,9 @@ final class PathProbes implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("the sockets of probes did not close", e);
     } finally {
-      tunnel.close();
+      if (tunnel != null) {
+        tunnel.close();
+      }
       threads.shutdownNow();
     }
   }

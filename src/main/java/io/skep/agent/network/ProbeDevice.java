@@ -21,9 +21,6 @@ import java.util.List;
 final class ProbeDevice implements AutoCloseable {
   private static final String NAME = "vxprobe";
 
-  /** Its VXLAN network identifier; that of the routing mesh is the one before. */
-  private static final long VXLAN = MeshAddresses.VXLAN + 1;
-
   /** Behind the addresses of {@link MeshAddresses}, which nodes have here too. */
   private static final int SECOND = 1 << 14;
 
@@ -54,11 +51,11 @@ final class ProbeDevice implements AutoCloseable {
     return new InetSocketAddress(InetAddress.ofLiteral(address), ProbeSockets.PORT);
   }
 
-  void create(String local, int port, int mtu) throws IOException {
+  void create(Links.Vxlan vxlan, int mtu) throws IOException {
     try (Netlink host = Netlink.open(0, Netlink.ROUTE);
         Netlink kernel = namespace.netlink()) {
       NewLink device = new NewLink(NAME, MeshAddresses.mac(self.number()), mtu, namespace.pid());
-      host.change(LinkChanges.addVxlan(device, new Links.Vxlan(VXLAN, port, local), false));
+      host.change(LinkChanges.addVxlan(device, vxlan, false));
       int index = Links.index(kernel, NAME);
       kernel.change(LinkChanges.up(index));
       kernel.change(LinkChanges.addAddress(index, address(self.number(), "/18")));

@@ -54,6 +54,11 @@ record NodeHealth(
   }
 
   @Override
+  public Optional<String> packetLoss() {
+    return networks.packetLoss();
+  }
+
+  @Override
   public Optional<String> addressTrouble() {
     return node.address().trouble();
   }

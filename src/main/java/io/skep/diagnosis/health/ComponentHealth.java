@@ -64,6 +64,7 @@ public final class ComponentHealth {
     return switch (type) {
       case DISK_FULL, DISK_READ_ONLY -> Optional.of("disk");
       case NETWORK_UNAVAILABLE -> Optional.of("networks");
+      case LARGE_PACKETS_LOST -> Optional.of("mtu");
       case CERTIFICATE_INVALID -> Optional.of("certificate");
       case CLOCK_WRONG -> Optional.of("clock");
       case DRIVER_UNAVAILABLE -> Optional.of("drivers");

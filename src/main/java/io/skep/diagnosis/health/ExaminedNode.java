@@ -30,6 +30,9 @@ public interface ExaminedNode {
   /** Why the last attempt to apply the swarm's networks has failed; empty if it has not. */
   Optional<String> networkFailure();
 
+  /** On which ways to other nodes large packets are lost; empty if on none. */
+  Optional<String> packetLoss();
+
   /** How this host has lost its advertised address, with the remedy; empty if it has it. */
   Optional<String> addressTrouble();
 

@@ -27,6 +27,7 @@ public final class HostConditions {
                 .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
             clock(node),
             drivers(node.driverTroubles()),
+            node.packetLoss().map(NodeCondition.Type.LARGE_PACKETS_LOST::because),
             node.networkTrouble().map(HostConditions::networksUnsupported))
         .flatMap(Optional::stream)
         .toList();

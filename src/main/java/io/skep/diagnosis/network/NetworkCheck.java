@@ -140,7 +140,7 @@ public final class NetworkCheck {
     faults.addAll(each.ofClocks(clocksApart.get()));
     List<PathResults.Closed> closed = new ArrayList<>();
     List<TaskWays.Broken> ways = new ArrayList<>();
-    Scope scope = round.withHosts ? Scope.TASKS : Scope.HOSTS;
+    Scope scope = round.withHosts ? Scope.TASKS : null;
     Map<Boolean, List<Peer>> byVersion =
         each.able().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));

@@ -19,6 +19,7 @@ import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import io.skep.protocol.TaskEnd;
+import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One check of the ways between nodes. In each of its three steps all nodes are asked at the same
@@ -67,16 +69,32 @@ final class PathCheck {
    * @param wanted only ways that begin or end at one of them are tried
    */
   static Found of(
-      SwarmView view, List<Peer> nodes, Set<NodeId> wanted, Scope scope, AgentQuestions agents) {
-    List<OverlayNetwork> networks =
-        view.shared().networks().keySet().stream()
-            .flatMap(id -> NetworkFeed.network(view, id).stream())
-            .toList();
-    PacketSizes sizes = PacketSizes.of(nodes);
-    int mtu =
-        networks.stream().mapToInt(sizes::needed).max().orElse(sizes.between()) - sizes.overhead();
-    OpenPaths question = new OpenPaths(NetworkFeed.port(view), mtu, nodes, scope);
+      SwarmView view,
+      List<Peer> nodes,
+      Set<NodeId> wanted,
+      @Nullable Scope scope,
+      AgentQuestions agents) {
+    List<OverlayNetwork> networks = networks(view, scope);
+    OpenPaths question = new OpenPaths(NetworkFeed.port(view), mtu(networks, nodes), nodes, scope);
     return new PathCheck(agents, nodes).run(question, networks, wanted);
+  }
+
+  /** Nobody is told unasked about the ingress network of a swarm without published ports. */
+  static List<OverlayNetwork> networks(SwarmView view, @Nullable Scope scope) {
+    boolean published =
+        view.shared().addresses().services().values().stream()
+            .anyMatch(service -> service.ports().stream().anyMatch(Endpoints::isIngress));
+    return view.shared().networks().keySet().stream()
+        .flatMap(id -> NetworkFeed.network(view, id).stream())
+        .filter(network -> scope != Scope.SIZES || published || !network.ingress())
+        .toList();
+  }
+
+  /** The size of the largest packet that must pass inside VXLAN, in bytes. */
+  static int mtu(List<OverlayNetwork> networks, List<Peer> nodes) {
+    PacketSizes sizes = PacketSizes.of(nodes);
+    return networks.stream().mapToInt(sizes::needed).max().orElse(sizes.between())
+        - sizes.overhead();
   }
 
   private Found run(OpenPaths question, List<OverlayNetwork> networks, Set<NodeId> wanted) {

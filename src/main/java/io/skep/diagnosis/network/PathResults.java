@@ -40,6 +40,13 @@ record PathResults(
     }
   }
 
+  private static final String TOO_LARGE = "packets of more than ";
+
+  /** Whether a fault says that large packets are lost. */
+  static boolean isOfSize(NetworkFault fault) {
+    return fault.problem().startsWith(TOO_LARGE);
+  }
+
   /** Names what is broken, one fault for each direction. */
   List<NetworkFault> faults() {
     List<NetworkFault> faults = new ArrayList<>();
@@ -123,7 +130,7 @@ record PathResults(
     return new NetworkFault(
         from.name(),
         to.name(),
-        "packets of more than %d bytes are lost".formatted(largest),
+        TOO_LARGE + largest + " bytes are lost",
         // Before format 4, the option is the MTU of the containers.
         "raise the MTU between these hosts by %d, or create all networks, ingress too, with --opt %s=%d"
             .formatted(mtu - inside, NetworkMtu.OPTION, from.mtu() == 0 ? inside : largest));

@@ -1,0 +1,81 @@
+package io.skep.diagnosis.network;
+
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Has the nodes try whether full-sized packets pass between them, without being asked: soon after
+ * the nodes or the sizes have changed, and every minute. Each node reports its own losses as a
+ * condition. Not thread-safe.
+ */
+public final class PacketSizeWatch implements Runnable {
+  /** The pause between the calls of {@link #run}. */
+  public static final Duration PAUSE = Duration.ofSeconds(10);
+
+  private static final int RUNS_PER_CHECK = 6;
+
+  /** Of a larger swarm, each check takes so many by chance, and some that have lost packets. */
+  private static final int MOST_NODES = 32;
+
+  private final LiveView live;
+  private final AgentQuestions agents;
+  private List<Integer> checked = List.of();
+  private List<String> suspects = List.of();
+  private int runs;
+
+  public PacketSizeWatch(LiveView live, AgentQuestions agents) {
+    this.live = live;
+    this.agents = agents;
+  }
+
+  /** Checks if that is due; blocks. */
+  @Override
+  public void run() {
+    SwarmView view = live.current();
+    List<OverlayNetwork> networks = PathCheck.networks(view, Scope.SIZES);
+    if (networks.isEmpty() || view.nodes().size() < 2 || !view.allows(Feature.NODE_CONDITIONS)) {
+      return;
+    }
+    List<Peer> nodes = new ArrayList<>(new NodeFaults(view).able());
+    nodes.removeIf(Peer::silent);
+    List<Integer> subject = List.of(nodes.size(), PathCheck.mtu(networks, nodes));
+    if (++runs < RUNS_PER_CHECK && subject.equals(checked)) {
+      return;
+    }
+    runs = 0;
+    checked = subject;
+    Collections.shuffle(nodes);
+    nodes.sort(Comparator.comparing(node -> !suspects.contains(node.name())));
+    suspects =
+        nodes.stream()
+            .limit(MOST_NODES)
+            .collect(Collectors.groupingBy(node -> node.address().contains(":")))
+            .values()
+            .stream()
+            .flatMap(group -> check(view, group).stream())
+            .filter(PathResults::isOfSize)
+            .flatMap(fault -> Stream.of(fault.from(), fault.to()))
+            .distinct()
+            .limit(MOST_NODES / 2)
+            .toList();
+  }
+
+  private List<NetworkFault> check(SwarmView view, List<Peer> nodes) {
+    Set<NodeId> all = nodes.stream().map(node -> new NodeId(node.id())).collect(Collectors.toSet());
+    return PathCheck.of(view, nodes, all, Scope.SIZES, agents).faults();
+  }
+}
