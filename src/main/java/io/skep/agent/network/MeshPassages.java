@@ -32,6 +32,7 @@ final class MeshPassages {
             corrections(true, is.chain(Section.FORWARD6, "DOCKER-USER"), overlays),
             tunnel(input, !wanted.tunnel().equals(Tunnel.NONE), port),
             names(input, wanted.names()),
+            usersFirst(is.chain(Section.FILTER, "FORWARD")),
             linkLocal(is.chain(Section.FILTER, "OUTPUT"), port))
         .flatMap(List::stream)
         .toList();
@@ -70,6 +71,27 @@ final class MeshPassages {
       }
     }
     return all;
+  }
+
+  /**
+   * Returns what puts the engine's chain for users before its isolation of bridges again. Engines
+   * before 28 leave it behind that when firewalld reloads.
+   */
+  static List<Correction> usersFirst(List<String> forward) {
+    int isolation = forward.indexOf("-A FORWARD -j DOCKER-ISOLATION-STAGE-1");
+    return isolation >= 0 && forward.indexOf("-A FORWARD -j DOCKER-USER") > isolation
+        ? List.of(
+            new Correction(
+                "iptables: DOCKER-USER comes too late",
+                """
+                iptables-restore -w --noflush <<'END'
+                *filter
+                -D FORWARD -j DOCKER-USER
+                -I FORWARD -j DOCKER-USER
+                COMMIT
+                END\
+                """))
+        : List.of();
   }
 
   private static String tool(boolean ipv6) {

@@ -344,6 +344,20 @@ final class MeshPacketsTest {
     }
   }
 
+  /** Engine 26 leaves its chains in this order when firewalld reloads. */
+  @Test
+  void theEnginesIsolationOfBridgesComesBehindThePassages() throws Exception {
+    b.host.run(
+        """
+        iptables -N DOCKER-ISOLATION-STAGE-1
+        iptables -A DOCKER-ISOLATION-STAGE-1 -o docker_gwbridge -j DROP
+        iptables -I FORWARD -j DOCKER-ISOLATION-STAGE-1
+        """);
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+    assertServed();
+  }
+
   /** The caller on a has the address of the task on b, and no node has been told of it. */
   @Test
   void containersAndHostsReachPublishedPorts() throws Exception {
