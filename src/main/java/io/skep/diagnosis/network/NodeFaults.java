@@ -88,7 +88,7 @@ final class NodeFaults {
                     reason,
                     reason.contains("the program")
                         ? "apt install " + PACKAGES + ", then restart its daemon"
-                        : "see \"What a node needs\" in docs/networking.md"));
+                        : "see the requirements in docs/hosts.md"));
   }
 
   /** A manager from before a restore or a forced cluster would compete with the present ones. */
@@ -105,7 +105,7 @@ final class NodeFaults {
         + (wasForced && node.managerStatus() == null
             ? " (never that of a manager which a forced cluster has demoted)"
             : "")
-        + ", and run \"skep health\" there; if it is gone for good, remove the node: "
+        + ", and run \"skep health\" there; if it runs, its log says why it reaches no manager; if it is gone for good, remove the node: "
         + remove;
   }
 
