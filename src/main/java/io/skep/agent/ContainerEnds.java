@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
  */
 record ContainerEnds(Engine engine) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerEnds.class);
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
+
+  /** After a reboot the engine is slow, and exit code 0 alone would complete a task for good. */
+  private static final Duration DEADLINE = EngineMonitor.HANGS_AFTER;
 
   /**
    * Returns what has ended the container; empty if its program ended by itself, or if that is not

@@ -93,9 +93,13 @@ final class Endings {
 
   /** The engine may learn of the kill only after the exit, and then does not set the flag. */
   private static Optional<Ending> byKernel(JsonNode container, List<JsonNode> events) {
-    boolean killed = container.at("/State/OOMKilled").asBoolean() || has(events, "oom");
+    boolean killed =
+        container.at("/State/ExitCode").asInt() != 0
+            && (container.at("/State/OOMKilled").asBoolean()
+                || has(events, "oom")
+                || OomRecords.has(container.path("Id").asText()));
     long limit = container.at("/HostConfig/Memory").asLong();
-    return killed && container.at("/State/ExitCode").asInt() != 0
+    return killed
         ? Optional.of(new Ending(Kind.OUT_OF_MEMORY, null, limit > 0 ? limit : null))
         : Optional.empty();
   }
