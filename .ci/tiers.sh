@@ -97,6 +97,7 @@ install_for_tier() {
       want zip zip
       want unzip unzip
       want_fresh_machines
+      want_virtual_machines
     fi
   fi
   install_missing
@@ -125,7 +126,7 @@ changed_since() {
 
 # Prints the jobs of the tier, in the form that .ci/jobs reads.
 print_jobs() {
-  steps='package tutorial compare'
+  steps='package tutorial compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
   (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
@@ -158,7 +159,7 @@ run_tier() {
     chosen) surefire "$@" || status=1 ;;
     *)
       print_jobs >"$reports/jobs"
-      ! grep -qE ' step:(package|tutorial|compare) ' "$reports/jobs" ||
+      ! grep -qE ' step:(package|tutorial|compare|host-[a-z]*) ' "$reports/jobs" ||
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
       sed -i '/^[0-9]* host fast /d' "$reports/jobs"

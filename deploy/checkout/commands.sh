@@ -16,6 +16,7 @@ In this checkout (see CONTRIBUTING.md):
                 Inject faults into a swarm of simulated hosts.
   try-example, try-package, try-tutorial, try-upgrade
                 Try the example stack, the packages, the tutorial or an upgrade.
+  try-host      Try the package on an emulated Debian 13 with its own kernel.
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-journal, bench-limits,
   bench-many-services, bench-network, bench-port-ranges, bench-proof,
@@ -49,6 +50,7 @@ program_of() {
     fuzz) echo io.skep.fuzz.Fuzz ;;
     simulate) echo io.skep.simulation.Simulate ;;
     try-example) echo io.skep.multijvm.ExampleStack ;;
+    try-host) echo io.skep.multijvm.host.TryHost ;;
     try-tutorial) echo io.skep.multijvm.tutorial.TryTutorial ;;
     try-upgrade) echo io.skep.multijvm.Upgrade ;;
   esac
@@ -64,7 +66,7 @@ is_checkout_command() {
 # Answers a request for help on the command $1, or on all, unless the built program has to.
 checkout_help() {
   case ${1:-} in
-    test | package | compare | bench | chaos* | try-example) ;; # these have help of their own
+    test | package | compare | bench | chaos* | try-example | try-host) ;; # these have help of their own
     '')
       ! must_build || {
         cat <<'USAGE'
@@ -117,6 +119,15 @@ want_fresh_machines() {
   want systemd-nspawn systemd-container
 }
 
+want_virtual_machines() {
+  want mmdebstrap mmdebstrap
+  want mkfs.ext4 e2fsprogs
+  want qemu-system-x86_64 qemu-system-x86
+  want dnsmasq dnsmasq-base
+  want ssh openssh-client
+  want socat socat
+}
+
 # Builds up to the phase in the arguments, and writes the tests' class path to a file.
 build_with_tests() {
   maven -q -DskipTests "$@" dependency:build-classpath \
@@ -134,12 +145,15 @@ run_program() {
   name=$1 program=$(program_of "$1")
   shift
   case $name in
-    compare | try-tutorial)
+    compare | try-host | try-tutorial)
       want_build
       want_engine
       want busybox busybox
       want curl curl
-      case "$name $*" in *--package* | try-*) want_fresh_machines ;; esac
+      case "$name $*" in
+        try-host*) want_virtual_machines ;;
+        *--package* | try-*) want_fresh_machines ;;
+      esac
       install_missing
       ;;
   esac
