@@ -17,7 +17,7 @@ serve() {
 # report KEY COMMAND: prints the key and the command's output on one line. Of an error of socat,
 # only the cause is left.
 report() {
-  said=$(eval "$2" 2>&1 | sed 's/.* socat\[[0-9]*\] [EW] .*: //' | tr -s ' \n' ' ')
+  said=$(eval "$2" 2>&1 | sed 's/.* socat\[[0-9]*\] [EW] .*: //' | uniq | tr -s ' \n' ' ')
   echo "$1=${said:-no answer}"
 }
 
@@ -46,12 +46,15 @@ resolve() { busybox nslookup -type=a "$@" | sed -n '3,$s/^Address: //p'; }
 # turns HOST:PORT PROTOCOL: prints the slots of the tasks that answer 30 times in a row.
 turns() { for _ in $(seq 30); do "$2" "$1"; done | sed 's/^[a-z]*\.\([0-9]\).*/\1/' | tr -d '\n'; }
 
-devices() {
-  for device in /sys/class/net/eth*; do
-    echo "${device##*/} $(ip -4 addr show "${device##*/}" | awk '/inet/ {print $2}') mtu $(cat "$device/mtu");"
-  done
+devices() { (cd /sys/class/net && echo eth*); }
+
+# These two name no devices, as Docker Swarm numbers them in no fixed order.
+addresses() {
+  for device in $(devices); do
+    echo "$(ip -4 addr show "$device" | awk '/inet/ {print $2}') mtu $(cat "/sys/class/net/$device/mtu");"
+  done | sort
 }
 
-routes() { ip route | sed 's/ scope .*//; s/ *$/;/'; }
+routes() { ip route | sed 's/ dev .*/;/'; }
 
 mtu_to() { cat "/sys/class/net/$(ip route get "$1" | sed -n 's/.* dev \([^ ]*\).*/\1/p')/mtu"; }

@@ -30,30 +30,46 @@ record LimitChecks(Site site) {
     site.say("usage samples");
     Site.soon(this::samples);
     site.docker("service rm limited");
+    oomKill();
+  }
 
-    // Its only process is killed, so systemd removes the control group before the engine reads it.
+  /**
+   * The engine often misses a kill that ends the container, because systemd removes the control
+   * group first. Here it always does, as its shim stands still meanwhile.
+   */
+  private void oomKill() {
     site.say("OOM kill");
     site.create(
         "greedy",
         VM,
         "--limit-memory 32M --restart-condition none",
-        "exec dd if=/dev/zero of=/dev/null bs=64M");
+        "trap 'exec dd if=/dev/zero of=/dev/null bs=64M' USR1; sleep 9999 & wait");
+    site.awaitTasks();
+    onVm(
+        "greedy",
+        """
+        shim=$(ps -o ppid= -p $pid)
+        kill -STOP $shim
+        while [ -d $group ]; do kill -USR1 $pid; sleep 1; done
+        kill -CONT $shim
+        """);
     Site.soon(() -> assertThat(site.docker("service ps --no-trunc greedy")).contains("exit (137)"));
     assertThat(site.daemon().skep("why", "greedy").orThrow())
         .contains("OOM killer", "out of memory at its limit of 32 MiB");
     site.docker("service rm greedy");
   }
 
+  /** Runs a script in which $pid is the process of a service's task, and $group its cgroup. */
+  private String onVm(String service, String script) {
+    String pid = site.engine(VM).ok("inspect", "-f", "{{.State.Pid}}", site.container(VM, service));
+    String group = "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$pid/cgroup)";
+    return site.vm().run("pid=" + pid + "; group=" + group + "\n" + script).orThrow();
+  }
+
   private void limits() {
-    String container = site.container(VM, "limited");
-    String pid = site.engine(VM).ok("inspect", "-f", "{{.State.Pid}}", container);
     String script =
-        """
-        cat /proc/%1$s/attr/current
-        cd /sys/fs/cgroup$(sed -n 's/^0:://p' /proc/%1$s/cgroup)
-        grep . cpu.max cpu.stat memory.max pids.max pids.events
-        """;
-    assertThat(site.vm().run(script.formatted(pid)).orThrow().lines())
+        "cat /proc/$pid/attr/current; cd $group; grep . cpu.max cpu.stat memory.max pids.max pids.events";
+    assertThat(onVm("limited", script).lines())
         .contains("docker-default (enforce)")
         .contains("cpu.max:10000 100000", "memory.max:" + 64 * MIB, "pids.max:8")
         .anyMatch(line -> line.matches("cpu.stat:nr_throttled [1-9]\\d*"))

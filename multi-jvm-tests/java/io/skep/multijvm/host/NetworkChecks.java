@@ -17,16 +17,18 @@ record NetworkChecks(Site site) {
 
   /** The networks that a service can be in; each node has one service for each. */
   private enum Kind {
-    PLAIN("plain", "--network plain"),
-    ENCRYPTED("encrypted", "--network encrypted"),
-    NONE("alone", "");
+    PLAIN("plain", "--network plain", 8000),
+    ENCRYPTED("encrypted", "--network encrypted", 8010),
+    NONE("alone", "", 8020);
 
     private final String word;
     private final String option;
+    private final int firstPort;
 
-    Kind(String word, String option) {
+    Kind(String word, String option, int firstPort) {
       this.word = word;
       this.option = option;
+      this.firstPort = firstPort;
     }
 
     String service(String node) {
@@ -35,7 +37,7 @@ record NetworkChecks(Site site) {
 
     /** The published port for port 80; the next one is for 81. */
     int port(String node) {
-      return 8000 + 100 * NODES.indexOf(node) + 10 * ordinal();
+      return firstPort + 100 * NODES.indexOf(node);
     }
   }
 

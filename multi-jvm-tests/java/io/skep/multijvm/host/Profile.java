@@ -34,7 +34,7 @@ enum Profile {
   String preparation() throws IOException {
     return switch (this) {
       case NETWORKD -> "ln -s /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf";
-      case NETWORKMANAGER -> firewalld();
+      case NETWORKMANAGER -> patiently(firewalld());
     };
   }
 
@@ -48,11 +48,18 @@ enum Profile {
     return commands.group(1);
   }
 
+  /** Lets a reload take longer than the 25 s for which firewall-cmd waits. */
+  private static String patiently(String script) {
+    return script.replace(
+        "firewall-cmd --reload", "firewall-cmd --reload || until firewall-cmd --state; do :; done");
+  }
+
   /** Returns the commands of an operator, or of an upgrade, that the networks must outlast. */
   List<String> restarts() {
     return switch (this) {
       case NETWORKD -> List.of("systemctl restart systemd-networkd systemd-resolved");
-      case NETWORKMANAGER -> List.of("systemctl restart NetworkManager", "firewall-cmd --reload");
+      case NETWORKMANAGER ->
+          List.of("systemctl restart NetworkManager", patiently("firewall-cmd --reload"));
     };
   }
 

@@ -25,8 +25,6 @@ final class Site implements AutoCloseable {
   static final String VM = "vm";
   static final Duration LIMIT = VirtualHost.LIMIT;
 
-  private static final Duration SOON = Duration.ofMinutes(5);
-
   private final long began = System.nanoTime();
   private final String title;
   private final Profile profile;
@@ -96,8 +94,9 @@ final class Site implements AutoCloseable {
   String address(String service, String network) {
     String task = docker("service ps -qf desired-state=running " + service);
     String format =
-        "{{range .NetworksAttachments}}{{if eq .Network.Spec.Name \"%s\"}}{{index .Addresses 0}}{{end}}{{end}}";
-    return swarm().ok("inspect", "-f", format.formatted(network), task).split("/", 2)[0];
+        "{{range .NetworksAttachments}}{{if eq .Network.Spec.Name \"%s\"}}{{index .Addresses 0}}{{end}}{{end}}"
+            .formatted(network);
+    return swarm().ok("inspect", "-f", format, task).split("/", 2)[0];
   }
 
   /** Returns Skep's daemon on the manager. */
@@ -172,7 +171,7 @@ final class Site implements AutoCloseable {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(3))
-        .atMost(SOON)
+        .atMost(LIMIT)
         .untilAsserted(assertions);
   }
 

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -192,7 +191,9 @@ final class Survey {
   }
 
   private void inside(String subject, Probe task) {
-    note(subject, task.ask(new TreeMap<>(Map.of("devices", "devices", "routes", "routes"))));
+    Map<String, String> asked = new LinkedHashMap<>();
+    List.of("devices", "addresses", "routes").forEach(command -> asked.put(command, command));
+    note(subject, task.ask(asked));
   }
 
   private void ingress(String options) {
@@ -208,7 +209,8 @@ final class Survey {
     site.serve("alone", VM, "-p 8040:80");
     site.awaitTasks();
     note(
-        "task with only a port", Map.of("ingress " + options, site.in(VM, "alone").ask("devices")));
+        "task with only a port",
+        Map.of("ingress " + options, site.in(VM, "alone").ask("addresses")));
   }
 
   private void note(String subject, Map<String, String> found) {

@@ -41,7 +41,8 @@ record Trial(Site site) {
   private void printVersions() {
     String packages = "systemd docker.io apparmor network-manager firewalld nftables iproute2";
     String script = "uname -r; dpkg-query -W " + packages;
-    site.say("Linux " + site.vm().run(script).orThrow().strip().replace("\n", ", "));
+    site.say(
+        "Linux " + site.vm().run(script).orThrow().strip().replace("\n", ", ").replace('\t', ' '));
   }
 
   /** Also prints the repairs, which show what the host's programs have removed. */
