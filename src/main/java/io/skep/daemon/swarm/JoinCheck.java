@@ -18,6 +18,7 @@ final class JoinCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JoinCheck.class);
 
   private static final int TRIES = 30;
+  private static final int CHECKS = 3;
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private JoinCheck() {}
@@ -29,6 +30,7 @@ final class JoinCheck {
 
   private static void run(SwarmNode node) {
     LeaderRequests requests = new LeaderRequests(node.context().client());
+    int incomplete = 0;
     try {
       for (int i = 0; i < TRIES && !node.isClosed(); i++) {
         Thread.sleep(PAUSE);
@@ -40,8 +42,10 @@ final class JoinCheck {
                   to ->
                       requests.client().get(to, NetworkCheckRoute.PATH, NetworkCheck.Result.class),
                   LeaderRequests.ASKING);
-          result.faults().forEach(JoinCheck::warn);
-          return;
+          if (!result.lacksAnswers() || ++incomplete == CHECKS) {
+            result.faults().forEach(JoinCheck::warn);
+            return;
+          }
         } catch (ControlException notYet) {
           LOG.debug("the ways to other nodes are not checked yet", notYet);
         }

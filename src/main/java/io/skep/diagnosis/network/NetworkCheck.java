@@ -45,6 +45,11 @@ public final class NetworkCheck {
     public Result {
       faults = List.copyOf(faults);
     }
+
+    /** Whether a node has not answered, as one does whose session has just been renewed. */
+    public boolean lacksAnswers() {
+      return faults.stream().anyMatch(PathCheck::isUnchecked);
+    }
   }
 
   /** A check that has not begun, and the nodes that want it. */

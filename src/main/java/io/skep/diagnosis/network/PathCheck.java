@@ -141,7 +141,11 @@ final class PathCheck {
 
   /** Whether this fault says that the node did not take part. */
   static boolean isUnchecked(NetworkFault fault, Peer node) {
-    return fault.from().equals(node.name()) && fault.problem().startsWith(UNCHECKED);
+    return fault.from().equals(node.name()) && isUnchecked(fault);
+  }
+
+  static boolean isUnchecked(NetworkFault fault) {
+    return fault.problem().startsWith(UNCHECKED);
   }
 
   private static long number(Map<String, PathsOpen> open, String id) {
