@@ -17,14 +17,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Upgrades the networks of release 0.2.0 node by node, moves them to the present layout, and goes
- * back: {@code skep try-upgrade PREVIOUS/skep networks}. After each step, all containers must reach
- * each other by name, and all tasks must be reached through each host.
+ * Upgrades the networks of release 0.2.0 or later node by node, and goes back; those of 0.2.0 are
+ * also moved to the present layout: {@code skep try-upgrade PREVIOUS/skep networks}. After each
+ * step, all containers must reach each other by name, and all tasks must be reached through each
+ * host.
  */
 final class NetworkUpgrade {
   private static final Duration SOON = Duration.ofSeconds(120);
   private static final PrintStream OUT = System.out;
   private static final String SERVER = "mkdir /w; hostname > /w/who; exec httpd -f -p 80 -h /w";
+  private static final String MTU = " --opt com.docker.network.driver.mtu=1400";
   private static final int MANAGER = 0;
   private static final int WORKER = 1;
 
@@ -58,7 +60,8 @@ final class NetworkUpgrade {
     swarm.join(WORKER);
     docker(MANAGER, "network create -d overlay --attachable back");
     docker(MANAGER, "network create -d overlay --internal --opt encrypted closed");
-    serve("web", "--network back --publish 8080:80");
+    docker(MANAGER, "network create -d overlay" + MTU + " small");
+    serve("web", "--network back --network small --publish 8080:80");
     serve("db", "--network closed");
     docker(WORKER, "run -d --name plain --network back busybox sleep 9999");
     check("both nodes have the previous version");
@@ -68,6 +71,51 @@ final class NetworkUpgrade {
     docker(MANAGER, "network create -d overlay fresh");
     serve("late", "--network back --network fresh --publish 8081:80");
     check("a new task is in an old network and a new one");
+    if (onHost(WORKER).isEmpty()) {
+      backAndForth(previous);
+    } else {
+      moveOffTheHosts(previous);
+    }
+
+    swarm.daemon(MANAGER).skep("upgrade", "finish").orThrow();
+    docker(MANAGER, "network create -d overlay" + MTU + " smaller");
+    serve("last", "--network small --network smaller --publish 8082:80");
+    check("the upgrade is finished");
+    String task = swarm.host(WORKER).docker().ok("ps", "-q", "--filter", "name=^last");
+    assertThat(
+            swarm
+                .host(WORKER)
+                .docker()
+                .ok("exec", task, "sh", "-c", "cat /sys/class/net/eth[01]/mtu")
+                .lines())
+        .as("an old network keeps the meaning of its MTU")
+        .containsExactlyInAnyOrder("1400", "1350");
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(swarm.daemon(MANAGER).skep("net", "check").out())
+                    .startsWith("All is well"));
+  }
+
+  private void backAndForth(Path previous) {
+    assertThat(swarm.run(WORKER, "ip route").out()).doesNotContain("169.254.");
+    assertThat(swarm.daemon(MANAGER).skep("net", "check").out()).startsWith("All is well");
+    install(WORKER, previous);
+    check("the worker is back");
+    upgrade(MANAGER);
+    check("the manager is upgraded, and the worker is not");
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(swarm.daemon(MANAGER).skep("net", "check").out())
+                    .startsWith("No fault was found"));
+    upgrade(WORKER);
+    check("both are upgraded");
+  }
+
+  private void moveOffTheHosts(Path previous) {
 
     move(WORKER, () -> {});
     assertThat(onHost(WORKER)).isEmpty();

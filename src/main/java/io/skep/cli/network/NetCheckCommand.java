@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description = {
-      "Send test packets between all nodes, as containers do, and show which are lost.",
+      "Send test packets between nodes, tasks and published ports, and show which are lost.",
       "The exit code is 1 if a fault is found."
     })
 final class NetCheckCommand implements Callable<Integer> {
