@@ -7,6 +7,7 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -185,6 +186,19 @@ final class RentedHostsTest {
             line -> line.matches(".* full-sized packets between .* are lost in network back .*"));
     assertThat(swarm.run(1, "nft list tables; /run/ip link; /run/ip rule").out())
         .doesNotContain("probe", "198.51.100.253");
+
+    CompletableFuture<String> broken = CompletableFuture.supplyAsync(RentedHostsTest::check);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> swarm.run(1, "/run/ip rule").out().contains("198.51.100.253"));
+    swarm.daemon(1).kill9();
+    swarm.daemon(1).restart();
+    assertThat(broken.join()).doesNotContain("All is well");
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(swarm.run(1, "nft list tables; /run/ip link; /run/ip rule").out())
+                    .doesNotContain("probe", "198.51.100.253"));
   }
 
   @Test

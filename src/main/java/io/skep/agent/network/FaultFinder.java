@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** Answers what managers ask to find faults in the swarm's networks. Thread-safe. */
 final class FaultFinder implements AutoCloseable {
@@ -60,6 +61,20 @@ final class FaultFinder implements AutoCloseable {
       Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
     this.state = state;
     host = new HostReading(self, containers, problem, state, heldPorts);
+  }
+
+  /** Removes what a daemon has left that was killed during a check. */
+  synchronized void cleanUp() {
+    try {
+      if (running.isEmpty() && RuleChanges.tables().contains(TunnelProbes.NAME)) {
+        MeshClient.remove();
+        TunnelProbes.removeTable();
+      }
+    } catch (IOException e) {
+      LoggerFactory.getLogger(FaultFinder.class).debug("the last check's probes stay", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Answers a question; may take some seconds. */

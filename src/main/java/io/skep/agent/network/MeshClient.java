@@ -125,7 +125,14 @@ final class MeshClient implements AutoCloseable {
     return table.build(TABLE, "", HOOKS).whole();
   }
 
-  /** Also removes what a daemon has left that was killed during a check. */
+  /** Removes all that a client has on the host, also that of a daemon which was killed. */
+  static void remove() throws IOException, InterruptedException {
+    try (Netlink host = Netlink.open(0, Netlink.ROUTE)) {
+      disconnect(host);
+    }
+    var _ = new Shell().run("nft delete table " + TABLE);
+  }
+
   private static void disconnect(Netlink host) throws IOException {
     host.remove(WAY_BACK.deletion());
     Optional<Link> device = Links.read(host).named(DEVICE);
@@ -136,10 +143,8 @@ final class MeshClient implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (namespace;
-        Netlink host = Netlink.open(0, Netlink.ROUTE)) {
-      disconnect(host);
-      var _ = new Shell().run("nft delete table " + TABLE);
+    try (namespace) {
+      remove();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -222,6 +222,7 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   private void watch() {
+    faults.cleanUp();
     while (!rounds.isClosed()) {
       try {
         if (engine.forwardsForSwarm()) {

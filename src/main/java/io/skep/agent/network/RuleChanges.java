@@ -5,7 +5,9 @@ import io.skep.agent.netlink.NetlinkAttributes;
 import io.skep.agent.netlink.NetlinkRequest;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -21,7 +23,9 @@ final class RuleChanges {
 
   // Constants of the kernel's interface.
   private static final int GET_COUNT = 10 << 8 | 16;
+  private static final int GET_TABLES = 10 << 8 | 1;
   private static final int COUNT = 1;
+  private static final int NAME = 1;
   private static final int HEADER = 4;
 
   private RuleChanges() {}
@@ -45,5 +49,14 @@ final class RuleChanges {
       }
     }
     return counts;
+  }
+
+  /** The names of the tables in this thread's namespace. */
+  static List<String> tables() throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETFILTER)) {
+      return kernel.list(
+          new NetlinkRequest().message(GET_TABLES, NetlinkRequest.ALL, new byte[HEADER]),
+          body -> Optional.of(NetlinkAttributes.behind(HEADER, body).get(NAME).text()));
+    }
   }
 }

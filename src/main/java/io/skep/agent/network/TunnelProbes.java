@@ -22,8 +22,10 @@ import org.slf4j.LoggerFactory;
 final class TunnelProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelProbes.class);
 
-  /** Stays until the next check if the daemon is killed; other packets pass it untouched. */
-  private static final String TABLE = "inet skep_probe";
+  /** Stays until its next start if the daemon is killed; other packets pass it untouched. */
+  static final String NAME = "skep_probe";
+
+  private static final String TABLE = "inet " + NAME;
 
   /** How probes begin. No message of WireGuard does. */
   private static final int BEGINNING = 0x736b6570;
@@ -105,10 +107,14 @@ final class TunnelProbes implements AutoCloseable {
     return HEARD.matcher(rules).results().map(found -> found.group(1)).toList();
   }
 
+  static void removeTable() throws InterruptedException {
+    var _ = new Shell().run("nft delete table " + TABLE);
+  }
+
   @Override
   public void close() {
     try {
-      shell.run("nft delete table " + TABLE + " 2>/dev/null\n");
+      removeTable();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

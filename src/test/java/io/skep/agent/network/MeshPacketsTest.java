@@ -23,9 +23,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -356,6 +358,33 @@ final class MeshPacketsTest {
     publish(List.of(port("tcp", 8080, 80)), Map.of());
 
     assertServed();
+  }
+
+  /** The first is refused with the size that fits, and its sender splits the later ones. */
+  @ParameterizedTest
+  @ValueSource(strings = {A, "2001:db8::1"})
+  void datagramsThatAreTooLargeForTheMeshPassWhenTheyAreRepeated(String address) throws Exception {
+    publish(List.of(port("udp", 5353, 53)), Map.of());
+    int size = address.equals(A) ? 1472 : 1452;
+    try (DatagramSocket server = udp(task, "::", 53);
+        DatagramSocket caller = client.call(DatagramSocket::new)) {
+      server.setSoTimeout(200);
+      caller.setSoTimeout(200);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(
+              () -> {
+                DatagramPacket packet =
+                    new DatagramPacket(new byte[size], size, InetAddress.ofLiteral(address), 5353);
+                caller.send(packet);
+                server.receive(packet);
+
+                server.send(packet);
+                caller.receive(packet);
+                return packet.getLength() == size;
+              });
+    }
   }
 
   /** The caller on a has the address of the task on b, and no node has been told of it. */
