@@ -5,6 +5,7 @@ import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -23,6 +24,7 @@ public record PacketSizes(int hosts, boolean ipv6) {
 
   private static final int VXLAN = 50;
   private static final int VXLAN6 = 70;
+  private static final int MOST_NAMED = 10;
 
   /** Returns those for these nodes, whose addresses are of one IP version. */
   public static PacketSizes of(Collection<Peer> nodes) {
@@ -66,6 +68,31 @@ public record PacketSizes(int hosts, boolean ipv6) {
     return network.isEncrypted()
         ? Math.min(inside + VXLAN + WIREGUARD, between())
         : inside + overhead();
+  }
+
+  /**
+   * Says how to make networks fit a path between the hosts.
+   *
+   * @param largest the size of the largest packet that passes it
+   */
+  public String remedy(Collection<OverlayNetwork> networks, int largest) {
+    // A device may take a few bytes more than its MTU says.
+    int fitting = between() < NetworkMtu.USUAL ? Math.min(largest, between()) : largest;
+    List<String> names =
+        networks.stream()
+            .filter(network -> needed(network) > largest)
+            .map(OverlayNetwork::name)
+            .sorted()
+            .toList();
+    return "raise the MTU between the hosts, or create %s anew with --opt %s=%d"
+        .formatted(
+            names.isEmpty() || names.size() > MOST_NAMED
+                ? "all networks"
+                : String.join(", ", names),
+            NetworkMtu.OPTION,
+            hosts == 0
+                ? fitting - overhead()
+                : fitting); // In an earlier format, that of containers.
   }
 
   /** Before format 4, the option was the MTU of the containers. Such networks stay as they are. */

@@ -108,7 +108,9 @@ final class FaultFinder implements AutoCloseable {
     var ways = check.tasks().probe(wanted.tasks());
     Map<String, AgentAnswer.Path> paths = check.hosts().probe(wanted.to());
     if (check.onlySizes()) {
-      largePackets = LargePackets.of(check.question(), paths, System.nanoTime());
+      largePackets =
+          LargePackets.of(
+              check.question(), paths, state.get().networks().values(), System.nanoTime());
     }
     return new AgentAnswer.PathsTried(
         paths, ways.stream().flatMap(way -> way.join().stream()).toList());

@@ -1,12 +1,13 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.PacketSizes;
-import io.skep.model.spec.NetworkMtu;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion.OpenPaths;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,11 @@ record LargePackets(String words, long at) {
   private static final int MOST_NAMED = 10;
 
   /** A way without any answer says nothing of sizes; {@code skep net check} names those. */
-  static LargePackets of(OpenPaths probes, Map<String, AgentAnswer.Path> paths, long nanos) {
+  static LargePackets of(
+      OpenPaths probes,
+      Map<String, AgentAnswer.Path> paths,
+      Collection<OverlayNetwork> networks,
+      long nanos) {
     List<String> names = new ArrayList<>();
     int smallest = probes.mtu();
     for (Peer node : probes.nodes()) {
@@ -40,15 +45,14 @@ record LargePackets(String words, long at) {
     if (names.isEmpty()) {
       return PASS;
     }
-    int largest = smallest + PacketSizes.of(probes.nodes()).overhead();
+    PacketSizes sizes = PacketSizes.of(probes.nodes());
+    int largest = smallest + sizes.overhead();
     return new LargePackets(
-        ("Packets of more than %d bytes are lost on the way to %s, so large transfers between"
-                + " containers hang. Raise the MTU between the hosts, or create all networks,"
-                + " ingress too, with --opt %s=%1$d.")
+        "Packets of more than %d bytes are lost on the way to %s, so large transfers hang: %s."
             .formatted(
                 largest,
                 names.stream().sorted().limit(MOST_NAMED).collect(Collectors.joining(", ")),
-                NetworkMtu.OPTION),
+                sizes.remedy(networks, largest)),
         nanos);
   }
 

@@ -46,8 +46,9 @@ public final class PacketSizeWatch implements Runnable {
   @Override
   public void run() {
     SwarmView view = live.current();
-    List<OverlayNetwork> networks = PathCheck.networks(view, Scope.SIZES);
-    if (networks.isEmpty() || view.nodes().size() < 2 || !view.allows(Feature.NODE_CONDITIONS)) {
+    boolean due = view.nodes().size() > 1 && view.allows(Feature.NODE_CONDITIONS);
+    List<OverlayNetwork> networks = due ? PathCheck.networks(view, Scope.SIZES) : List.of();
+    if (networks.isEmpty()) {
       return;
     }
     List<Peer> nodes = new ArrayList<>(new NodeFaults(view).able());

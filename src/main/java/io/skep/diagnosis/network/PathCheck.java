@@ -2,7 +2,10 @@ package io.skep.diagnosis.network;
 
 import io.skep.agent.engine.PacketSizes;
 import io.skep.dispatcher.NetworkFeed;
+import io.skep.entity.service.Service;
+import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentAnswer.Path;
@@ -20,10 +23,13 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import io.skep.protocol.TaskEnd;
 import io.skep.state.Endpoints;
+import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,14 +85,21 @@ final class PathCheck {
     return new PathCheck(agents, nodes).run(question, networks, wanted);
   }
 
-  /** Nobody is told unasked about the ingress network of a swarm without published ports. */
+  /** Nobody is told unasked about a network that nothing uses. */
   static List<OverlayNetwork> networks(SwarmView view, @Nullable Scope scope) {
-    boolean published =
-        view.shared().addresses().services().values().stream()
-            .anyMatch(service -> service.ports().stream().anyMatch(Endpoints::isIngress));
-    return view.shared().networks().keySet().stream()
-        .flatMap(id -> NetworkFeed.network(view, id).stream())
-        .filter(network -> scope != Scope.SIZES || published || !network.ingress())
+    SharedObjects shared = view.shared();
+    Set<NetworkId> used = new HashSet<>();
+    for (Versioned<Service> service : view.services().values()) {
+      ServiceSpec spec = service.value().spec();
+      used.addAll(Endpoints.taskNetworks(spec.taskTemplate(), spec, shared));
+    }
+    return shared.networks().entrySet().stream()
+        .filter(
+            each ->
+                scope != Scope.SIZES
+                    || used.contains(each.getKey())
+                    || !each.getValue().value().containers().isEmpty())
+        .flatMap(each -> NetworkFeed.network(view, each.getKey()).stream())
         .toList();
   }
 
@@ -127,7 +140,8 @@ final class PathCheck {
     Map<String, String> devices = new HashMap<>();
     open.forEach((id, answer) -> devices.put(id, answer.device()));
     PathResults results =
-        new PathResults(question.port(), question.mtu(), nodes, devices, tried, heard, encryption);
+        new PathResults(
+            question.port(), question.mtu(), networks, nodes, devices, tried, heard, encryption);
     faults.addAll(results.faults());
     Map<String, String> names = new HashMap<>();
     networks.forEach(network -> names.put(network.id(), network.name()));

@@ -2,10 +2,10 @@ package io.skep.diagnosis.network;
 
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.PacketSizes;
-import io.skep.model.spec.NetworkMtu;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentAnswer.Path;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param port the UDP port that the probes took
  * @param mtu the size of the largest packet that must pass inside VXLAN, in bytes
+ * @param networks those for whose sake it must
  * @param nodes those that took part
  * @param devices the network device by which each node sends
  * @param tried the ways that each node tried, by the node at their end
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 record PathResults(
     int port,
     int mtu,
+    List<OverlayNetwork> networks,
     Map<String, Peer> nodes,
     Map<String, String> devices,
     Map<String, Map<String, Path>> tried,
@@ -126,14 +128,13 @@ record PathResults(
   }
 
   private NetworkFault tooLarge(Peer from, Peer to, int inside) {
-    int largest = inside + PacketSizes.of(List.of(from)).overhead();
+    PacketSizes sizes = PacketSizes.of(nodes.values());
+    int largest = inside + sizes.overhead();
     return new NetworkFault(
         from.name(),
         to.name(),
         TOO_LARGE + largest + " bytes are lost",
-        // Before format 4, the option is the MTU of the containers.
-        "raise the MTU between these hosts by %d, or create all networks, ingress too, with --opt %s=%d"
-            .formatted(mtu - inside, NetworkMtu.OPTION, from.mtu() == 0 ? inside : largest));
+        sizes.remedy(networks, largest));
   }
 
   /** Whether the way back has a fault for which transfers fail in both directions. */

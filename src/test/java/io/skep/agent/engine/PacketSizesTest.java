@@ -26,7 +26,7 @@ final class PacketSizesTest {
     IpamPool pool =
         new IpamPool(kind.contains("six") ? "fd01::/64" : "10.0.1.0/24", null, null, null);
     return new OverlayNetwork(
-        "n", "n", 4097, List.of(pool), false, kind.contains("ingress"), options, hostMtu);
+        "n", kind, 4097, List.of(pool), false, kind.contains("ingress"), options, hostMtu);
   }
 
   @ParameterizedTest
@@ -67,5 +67,16 @@ final class PacketSizesTest {
     Peer usual = new Peer("b", "b", "192.0.2.2", 2, false, "", false, 1500);
 
     assertThat(PacketSizes.of(List.of(usual, small)).between()).isEqualTo(1400);
+  }
+
+  @Test
+  void theRemedyNamesTheNetworksThatAreTooLargeAndFitsTheHosts() {
+    List<OverlayNetwork> networks =
+        List.of(network("plain", "9000", 1500), network("encrypted", "1300", 1500));
+
+    assertThat(new PacketSizes(1450, false).remedy(networks, 1454))
+        .isEqualTo(
+            "raise the MTU between the hosts, or create plain anew with --opt com.docker.network.driver.mtu=1450");
+    assertThat(new PacketSizes(0, false).remedy(List.of(), 1400)).endsWith("mtu=1350");
   }
 }

@@ -34,6 +34,7 @@ final class PathResultsTest {
     return new PathResults(
             4789,
             MTU,
+            List.of(),
             Map.of(
                 "n1", new Peer("n1", "h1", "10.0.0.1", 1, false, ""),
                 "n2", new Peer("n2", "h2", "10.0.0.2", 2, false, "")),
