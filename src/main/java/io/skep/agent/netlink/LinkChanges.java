@@ -13,6 +13,7 @@ public final class LinkChanges {
   private static final int DELETE_ADDRESS = 21;
   private static final int NAMESPACE = 19;
 
+  private static final int GROUP = 27;
   private static final int PORT_KIND = 4;
   private static final int PORT_LEARNING = 8;
   private static final int BRIDGE_AGEING = 4;
@@ -131,6 +132,10 @@ public final class LinkChanges {
 
   public static NetlinkRequest mtu(int device, int mtu) {
     return set(device, 0).attribute(Links.MTU, mtu);
+  }
+
+  public static NetlinkRequest group(int device, int group) {
+    return set(device, 0).attribute(GROUP, group);
   }
 
   public static NetlinkRequest mac(int device, String mac) {

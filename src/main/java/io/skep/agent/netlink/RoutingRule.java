@@ -13,9 +13,18 @@ import java.util.Optional;
  * @param device by which the packets must arrive; empty for any
  * @param table 0 if it does something else
  * @param jump the priority at which the search goes on; 0 if it does something else
+ * @param onlyGrouped whether it ignores the routes over devices that are in no group
  */
 public record RoutingRule(
-    int priority, int mark, int mask, Address from, Address to, String device, int table, int jump)
+    int priority,
+    int mark,
+    int mask,
+    Address from,
+    Address to,
+    String device,
+    int table,
+    int jump,
+    boolean onlyGrouped)
     implements TableEntry {
   // Constants of the kernel's interface.
   private static final int NEW = 32;
@@ -28,6 +37,7 @@ public record RoutingRule(
   private static final int TARGET = 4;
   private static final int PRIORITY = 6;
   private static final int MARK = 10;
+  private static final int IGNORED_GROUP = 13;
   private static final int TABLE = 15;
   private static final int MASK = 16;
   private static final int PROTOCOL = 21;
@@ -38,27 +48,34 @@ public record RoutingRule(
   /** The rule for packets with some bits of a mark. */
   public static RoutingRule marked(boolean ipv6, int priority, int mark, int mask, int table) {
     Address any = Address.any(ipv6);
-    return new RoutingRule(priority, mark, mask, any, any, "", table, 0);
+    return new RoutingRule(priority, mark, mask, any, any, "", table, 0, false);
   }
 
   /** The rule for packets from some addresses. */
   public static RoutingRule from(int priority, Address source, int table) {
-    return new RoutingRule(priority, 0, 0, source, Address.any(source.isIpv6()), "", table, 0);
+    return new RoutingRule(
+        priority, 0, 0, source, Address.any(source.isIpv6()), "", table, 0, false);
   }
 
   /** The rule for packets to some addresses. */
   public static RoutingRule to(int priority, Address target, int table) {
-    return new RoutingRule(priority, 0, 0, Address.any(target.isIpv6()), target, "", table, 0);
+    return new RoutingRule(
+        priority, 0, 0, Address.any(target.isIpv6()), target, "", table, 0, false);
   }
 
   /** Returns the rule for packets from one device only. */
   public RoutingRule arrivingBy(String name) {
-    return new RoutingRule(priority, mark, mask, from, to, name, table, jump);
+    return new RoutingRule(priority, mark, mask, from, to, name, table, jump, onlyGrouped);
   }
 
   /** Returns a rule that sends the same packets on to other rules. */
   public RoutingRule jumpingTo(int other) {
-    return new RoutingRule(priority, mark, mask, from, to, device, 0, other);
+    return new RoutingRule(priority, mark, mask, from, to, device, 0, other, onlyGrouped);
+  }
+
+  /** Returns the rule for routes over devices with a {@link LinkChanges#group} only. */
+  public RoutingRule overGroupedDevices() {
+    return new RoutingRule(priority, mark, mask, from, to, device, table, jump, true);
   }
 
   /** Reads all rules, of which only the parts that this record has. */
@@ -78,7 +95,8 @@ public record RoutingRule(
         Address.read(body.get(0), attributes.get(DESTINATION), body.get(1)),
         attributes.get(DEVICE).text(),
         attributes.get(TABLE).number(),
-        attributes.get(TARGET).number());
+        attributes.get(TARGET).number(),
+        !attributes.get(IGNORED_GROUP).isEmpty());
   }
 
   /** systemd-networkd removes the rules of other programs, but not those of the kernel. */
@@ -106,6 +124,9 @@ public record RoutingRule(
             .attribute(jump == 0 ? TABLE : TARGET, jump == 0 ? table : jump);
     if (mask != 0) {
       request.attribute(MARK, mark).attribute(MASK, mask);
+    }
+    if (onlyGrouped) {
+      request.attribute(IGNORED_GROUP, 0);
     }
     if (from.length() > 0) {
       request.attribute(SOURCE, from.ip());

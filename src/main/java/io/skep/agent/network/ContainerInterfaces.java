@@ -17,6 +17,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -166,9 +167,17 @@ record ContainerInterfaces(
       throws IOException {
     Address own = Address.of(address);
     kernel.change(Route.of(REPLIES, Address.any(own.isIpv6()), device.index(), router).addition());
-    RoutingRule rule = RoutingRule.from(PREFERENCE, own, REPLIES);
-    if (!RoutingRule.read(kernel).contains(rule)) {
-      kernel.change(rule.addition());
+    // The kernel notes the MTU of a path in one route, and a socket without an address looks in the
+    // main table. So that table counts wherever it leads over the same device.
+    kernel.change(LinkChanges.group(device.index(), REPLIES));
+    List<RoutingRule> present = RoutingRule.read(kernel);
+    for (RoutingRule rule :
+        List.of(
+            RoutingRule.from(PREFERENCE - 1, own, Route.MAIN).overGroupedDevices(),
+            RoutingRule.from(PREFERENCE, own, REPLIES))) {
+      if (!present.contains(rule)) {
+        kernel.change(rule.addition());
+      }
     }
   }
 }

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -360,11 +361,14 @@ final class MeshPacketsTest {
     assertServed();
   }
 
-  /** The first is refused with the size that fits, and its sender splits the later ones. */
+  /** The task's rule for replies once hid from its socket what size the first refusal had named. */
   @ParameterizedTest
   @ValueSource(strings = {A, "2001:db8::1"})
   void datagramsThatAreTooLargeForTheMeshPassWhenTheyAreRepeated(String address) throws Exception {
     publish(List.of(port("udp", 5353, 53)), Map.of());
+    new ContainerInterfaces(
+            Map.of(), Set.of(), "172.18.0.2", "172.18.0.1", "fd53:6b65:7002::2", false)
+        .apply(task.pid());
     int size = address.equals(A) ? 1472 : 1452;
     try (DatagramSocket server = udp(task, "::", 53);
         DatagramSocket caller = client.call(DatagramSocket::new)) {
@@ -385,6 +389,17 @@ final class MeshPacketsTest {
                 return packet.getLength() == size;
               });
     }
+  }
+
+  @Test
+  void aClientMayHaveAnAddressInASubnetOfTheTasksOverlay() throws Exception {
+    task.run(
+        "ip link add eth1 up type veth peer name end; ip link set end up; ip addr add 192.0.2.77/24 dev eth1");
+    new ContainerInterfaces(Map.of(), Set.of(), "172.18.0.2", "172.18.0.1", "", false)
+        .apply(task.pid());
+    publish(List.of(port("tcp", 8080, 80)), Map.of());
+
+    assertThat(seen(client, A, 8080, task, 80)).isEqualTo(CLIENT);
   }
 
   /** The caller on a has the address of the task on b, and no node has been told of it. */
