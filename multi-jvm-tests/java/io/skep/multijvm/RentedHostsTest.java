@@ -161,22 +161,28 @@ final class RentedHostsTest {
     assertThat(check()).isEqualTo(WELL);
 
     swarm
-        .run(
-            1,
-            "nft 'table netdev broken { chain c { type filter hook egress device vxm priority 0; tcp sport 8081 drop; }; }'")
+        .run(1, "/run/ip rule add pref 1 iif docker_gwbridge ipproto tcp sport 80 blackhole")
         .orThrow();
     assertThat(check().lines().skip(1))
-        .singleElement()
-        .asString()
-        .matches(
-            "rent0 +rent1 +a client of the published port 8081/tcp gets no answer from far.1 .*");
+        .hasSize(2)
+        .allMatch(
+            line ->
+                line.matches(
+                    "rent. +rent1 +a client of the published port 8081/tcp gets no answer from far.1 .*"));
+    swarm
+        .run(
+            1,
+            "/run/ip rule del pref 1 blackhole; echo 0 > /proc/sys/net/ipv4/conf/eth0/forwarding")
+        .orThrow();
+    assertThat(check()).contains("forwarding is off on eth0");
+    swarm.run(1, "echo 1 > /proc/sys/net/ipv4/conf/eth0/forwarding").orThrow();
 
     String device =
         "$(/run/ip -o -d link show type vxlan | grep -v -e vxm -e 169.254 | cut -d: -f2)";
     swarm
         .run(
             1,
-            "nft \"delete table netdev broken; table netdev broken { chain c { type filter hook ingress device "
+            "nft \"table netdev broken { chain c { type filter hook ingress device "
                 + device
                 + " priority -9; meta length > 1000 drop; }; }\"")
         .orThrow();

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Rules on the host that are not Skep's, and that judge a packet on their own: what one of them
@@ -23,7 +24,7 @@ record Firewall(Kind kind, String place, String rules) {
       nft list tables | while read -r _ family name; do
         case "$family:$name" in
           *:skep | *:skep_*) ;;
-          ip:* | ip6:* | inet:*) echo "@ $family $name"; nft -s list table "$family" "$name" ;;
+          ip:* | ip6:* | inet:* | netdev:*) echo "@ $family $name"; nft -s list table "$family" "$name" ;;
         esac
       done
       for ip in ip ip6; do
@@ -39,6 +40,9 @@ record Firewall(Kind kind, String place, String rules) {
 
   /** A device by its number, which cannot be loaded where the device is missing. */
   private static final Pattern NUMBERED = Pattern.compile("\\b([io]if) ((?:!= )?(?:\"|\\{ \"))");
+
+  private static final Pattern HOOKED =
+      Pattern.compile("hook \\w+ (?:device \"([^\"]+)\"|devices = \\{([^}]*)})");
 
   /** A ban by a list of ipset, as fail2ban writes it. The list is not in the rules. */
   private static final Pattern BAN =
@@ -151,6 +155,20 @@ record Firewall(Kind kind, String place, String rules) {
     boolean shared = all.size() > 1 && place.matches("ip6? filter");
     return all.stream()
         .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))
+        .toList();
+  }
+
+  /** The devices to which its chains are bound. */
+  List<String> devices() {
+    return HOOKED
+        .matcher(rules)
+        .results()
+        .flatMap(
+            found ->
+                Stream.of(
+                    (found.group(1) == null ? found.group(2) : found.group(1)).split("[\",\\s]+")))
+        .filter(name -> !name.isEmpty())
+        .distinct()
         .toList();
   }
 

@@ -2,9 +2,11 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.FirewallProbe.Way;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentQuestion.ReadHost;
 import io.skep.protocol.HostReport;
+import io.skep.protocol.HostReport.Blocked;
 import io.skep.protocol.HostReport.OldNetwork;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
@@ -15,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds what on this host is in the way of the swarm's networks. Thread-safe. */
 final class HostReading {
@@ -71,7 +74,8 @@ final class HostReading {
       return new HostReport(
           why,
           heldPorts.get(),
-          results.findings(commands),
+          Stream.concat(notForwarding(subject).stream(), results.findings(commands).stream())
+              .toList(),
           results.closedPorts(commands),
           results.unchecked(),
           oldNetworks(subject.devices(), state.get().networks().values(), containers.last()),
@@ -90,6 +94,25 @@ final class HostReading {
     List<Firewall> firewalls = Firewall.parse(shell.run(Firewall.SCRIPT).text());
     return new Subject(
         devices, firewalls, FirewallProbePlan.of(devices, now, own, question.unheard(), firewalls));
+  }
+
+  /** A device has its own switch, which {@code ip_forward} sets only when it changes. */
+  private static List<Blocked> notForwarding(Subject subject) {
+    return subject.probes().stream()
+        .filter(probe -> probe.way() == Way.MESH || probe.way() == Way.OUTBOUND)
+        .map(probe -> probe.way() == Way.MESH ? probe.from().device() : probe.to().device())
+        .distinct()
+        .filter(
+            device -> new KernelSetting(KernelSetting.ipv4(device, "forwarding"), "1").differs())
+        .map(
+            device ->
+                new Blocked(
+                    "forwarding is off on "
+                        + device
+                        + ", so nothing passes from there to containers",
+                    "sysctl -w "
+                        + FirewallOpening.quoted("net/ipv4/conf/" + device + "/forwarding=1")))
+        .toList();
   }
 
   private static FirewallResults probe(Subject subject) throws InterruptedException {

@@ -243,6 +243,16 @@ final class ProbeHost implements AutoCloseable {
 
   /** Loads a firewall; returns why that failed, or nothing. */
   String load(Firewall firewall) throws InterruptedException {
+    try (Netlink kernel = host.netlink()) {
+      Links present = Links.read(kernel);
+      for (String device : firewall.devices()) {
+        if (present.named(device).isEmpty()) {
+          kernel.change(LinkChanges.add(new NewLink(device), "bridge"));
+        }
+      }
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
     return shell.run(in(host, firewall.loader(), firewall.rules())).errors();
   }
 

@@ -132,4 +132,21 @@ final class FirewallCheckTest {
         .extracting(Blocked::command)
         .containsExactly("iptables -t nat -A POSTROUTING -s 172.18.0.0/16 -o eth0 -j MASQUERADE");
   }
+
+  @Test
+  void aFilterOnTheOuterDeviceIsNamed() throws Exception {
+    String table =
+        """
+        @ netdev edge
+        table netdev edge {
+        chain c { type filter hook ingress devices = { eth0, eth7 } priority 0; tcp dport 8080 drop; }
+        }
+        """;
+
+    assertThat(check(MASQUERADES + table).findings(COMMANDS))
+        .containsExactly(
+            new Blocked(
+                "the nftables table netdev edge stops connections to published ports (8080/tcp)",
+                ""));
+  }
 }
