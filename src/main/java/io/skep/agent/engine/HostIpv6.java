@@ -55,6 +55,7 @@ public final class HostIpv6 {
         for (String device : uplinks()) {
           listen(parameter(device, "accept_ra"));
         }
+        listen(parameter("default", "accept_ra")); // For the uplinks that appear later.
       }
     } catch (IOException e) {
       if (!warned) {
@@ -65,17 +66,20 @@ public final class HostIpv6 {
   }
 
   /**
-   * Turns forwarding on before the engine creates a network with IPv6. If the engine did that, it
-   * would also set the firewall's policy for forwarded packets to DROP, and never set it back.
+   * Turns forwarding on, also before the engine creates a network with IPv6. If the engine did
+   * that, it would set the firewall's policy for forwarded packets to DROP for good; with its
+   * nftables backend, it refuses the network.
    */
   public static synchronized void forward() {
     keepRouters();
     try {
-      if (wasNoRouter() && !forwards()) {
-        Files.writeString(Path.of(parameter("all", FORWARDING)), "1", StandardOpenOption.WRITE);
+      for (String device : wasNoRouter() ? List.of("all", "default") : List.<String>of()) {
+        if (HostParameters.value(parameter(device, FORWARDING)).equals("0")) {
+          HostParameters.write(parameter(device, FORWARDING), "1");
+        }
       }
     } catch (IOException e) {
-      LOG.debug("the engine will turn IPv6 forwarding on", e);
+      LOG.debug("cannot turn IPv6 forwarding on", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.netlink.Netlink;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
@@ -108,7 +109,7 @@ final class KernelSettings {
       if (repairs.errors().isEmpty()) {
         routing.removeSurplus();
         if (ipv6 && known == null) {
-          MeshIpv6.forward(repairs);
+          HostIpv6.forward();
         }
       }
     }

@@ -57,28 +57,6 @@ final class MeshIpv6 {
   }
 
   /**
-   * Turns forwarding on, once the host's routes are safe from that. Devices that appear later
-   * remain those of a host, and so listen to routers from the start.
-   */
-  static void forward(Repairs repairs) {
-    HostIpv6.keepRouters();
-    if (!HostIpv6.wasNoRouter()) {
-      return; // The host forwards by itself, or its routes could not be made safe.
-    }
-    if (!HostIpv6.forwards()) {
-      repairs.differs("IPv6 forwarding is off", forwarding("all", "1")::write);
-    }
-    KernelSetting later = forwarding("default", "0");
-    if (later.differs()) {
-      repairs.attempt(later.file(), later::write);
-    }
-  }
-
-  private static KernelSetting forwarding(String device, String value) {
-    return new KernelSetting(HostIpv6.parameter(device, "forwarding"), value);
-  }
-
-  /**
    * Returns the rules that keep a host which was no router from forwarding between its uplinks.
    * Bridges that came later belong to containers or virtual machines, and are left alone.
    *

@@ -120,6 +120,7 @@ final class MeshIpv6Test {
 
     node.align(PUBLISHED);
     assertThat(parameter("all/forwarding")).isEqualTo("1");
+    assertThat(parameter("default/forwarding")).as("Docker 28 and later need it").isEqualTo("1");
     assertThat(routes()).contains("dev eth0");
     assertThat(parameter("docker_gwbridge/accept_ra")).isEqualTo("1");
     node.host.run("ip -6 route flush default");
