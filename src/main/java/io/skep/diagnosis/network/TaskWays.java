@@ -116,7 +116,8 @@ final class TaskWays {
           .formatted(way.end().behindMesh() ? "ingress" : "the network", NetworkMtu.OPTION);
     }
     return way.end().behindMesh()
-        ? "look for routing rules (ip rule) and filters that concern vxm on both hosts: " + MANUAL
+        ? "look for routing rules, routes and filters that catch vxm or the task's bridge: "
+            + MANUAL
         : "look for filters on both hosts and inside these containers: " + MANUAL;
   }
 }
