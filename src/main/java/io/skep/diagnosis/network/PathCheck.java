@@ -6,6 +6,7 @@ import io.skep.entity.service.Service;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentAnswer.Path;
@@ -91,7 +92,8 @@ final class PathCheck {
     Set<NetworkId> used = new HashSet<>();
     for (Versioned<Service> service : view.services().values()) {
       ServiceSpec spec = service.value().spec();
-      used.addAll(Endpoints.taskNetworks(spec.taskTemplate(), spec, shared));
+      TaskSpec task = spec.taskTemplate();
+      used.addAll(task == null ? List.of() : Endpoints.taskNetworks(task, spec, shared));
     }
     return shared.networks().entrySet().stream()
         .filter(
