@@ -64,11 +64,14 @@ public interface ContainerNetworks extends AutoCloseable {
   void update(NetworkUpdate update);
 
   /**
-   * Waits until the managers have told this node its networks, as after a start of the daemon.
+   * Waits until the managers have told this node its networks, and it has set them up for a task
+   * that is about to start.
    *
    * @throws io.skep.agent.engine.EngineException (unavailable) if this takes too long
    */
-  default void awaitNews() {}
+  default void prepare() {
+    settle();
+  }
 
   /**
    * Waits until the containers that run now can reach all others. Called before a container starts

@@ -198,8 +198,7 @@ final class TaskWork {
       }
       boolean connected = isConnected(task);
       if (connected) {
-        networks.awaitNews();
-        networks.settle();
+        networks.prepare();
       }
       try {
         // The host may have restarted since the container was created.

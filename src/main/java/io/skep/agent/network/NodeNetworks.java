@@ -136,8 +136,9 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void awaitNews() {
+  public void prepare() {
     rounds.awaitState(state -> state.nodes().containsKey(self.value()));
+    rounds.awaitNext();
   }
 
   @Override
