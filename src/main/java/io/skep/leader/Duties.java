@@ -16,7 +16,6 @@ import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
-import io.skep.diagnosis.network.PacketSizeWatch;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
@@ -52,6 +51,7 @@ import java.util.function.Function;
 public final class Duties {
   private static final Duration CLOCKS = Duration.ofSeconds(3);
   private static final Duration DISCOVERY = Duration.ofSeconds(5);
+  private static final Duration PACKET_SIZES = Duration.ofSeconds(10);
   private static final Duration RETENTION = Duration.ofSeconds(10);
 
   private Duties() {}
@@ -64,6 +64,7 @@ public final class Duties {
    * @param trail empty if the audit trail is off
    * @param places where the managers' addresses are kept for other nodes
    * @param output completes when the manager has opened its copy, which needs the view
+   * @param packetSizes creates the watch for lost large packets
    */
   public record Manager(
       SwarmJournal journal,
@@ -75,7 +76,8 @@ public final class Duties {
       Optional<TrailConfig> trail,
       List<Discovery> places,
       CompletionStage<LastOutput> output,
-      AgentQuestions questions) {}
+      AgentQuestions questions,
+      Function<LiveView, Runnable> packetSizes) {}
 
   /**
    * What duties need from the daemon, which outlives its swarms.
@@ -254,8 +256,8 @@ public final class Duties {
         _ ->
             Rounds.blocking(
                 Thread.ofVirtual().name("packet-sizes"),
-                PacketSizeWatch.PAUSE,
-                _ -> new PacketSizeWatch(term.view(), manager.questions())));
+                PACKET_SIZES,
+                _ -> manager.packetSizes().apply(term.view())));
   }
 
   private static Duty<?> refusals(Term term, Manager manager) {

@@ -7,6 +7,7 @@ import io.skep.command.RefusalLimit;
 import io.skep.command.SwarmClock;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.settings.Settings;
+import io.skep.diagnosis.network.PacketSizeWatch;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.entity.CommandResult;
@@ -71,7 +72,8 @@ final class LeaderParts {
             TrailConfig.of(settings.all()),
             settings.discovery(),
             output,
-            agentQuestions());
+            agentQuestions(),
+            view -> new PacketSizeWatch(view, agentQuestions()));
     return new TermActors.Dependencies(
         settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
   }

@@ -8,7 +8,6 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,9 +22,7 @@ import java.util.stream.Stream;
  * condition. Not thread-safe.
  */
 public final class PacketSizeWatch implements Runnable {
-  /** The pause between the calls of {@link #run}. */
-  public static final Duration PAUSE = Duration.ofSeconds(10);
-
+  /** The leader calls {@link #run} every ten seconds. */
   private static final int RUNS_PER_CHECK = 6;
 
   /** Of a larger swarm, each check takes so many by chance, and some that have lost packets. */
