@@ -33,7 +33,10 @@ final class Shortcuts {
   /** The table as it was written; null at first, as an earlier run may have left any. */
   private @Nullable String written;
 
-  /** The same as {@code nft} listed it then. */
+  /** The chains that the kernel has taken last: only the guards if it refuses the others. */
+  private String held = "";
+
+  /** The same as {@code nft} lists it; empty until somebody else has changed rules. */
   private String listed = "";
 
   private boolean suspect;
@@ -55,8 +58,8 @@ final class Shortcuts {
       throws IOException, InterruptedException {
     String wanted = ShortcutRules.all(gateways, addresses, host(gateways));
     boolean changed = false;
-    if (read && suspect && wanted.equals(written) && !listed.isEmpty()) {
-      changed = !shell.run(LIST).text().equals(listed);
+    if (read && suspect && wanted.equals(written) && !held.isEmpty()) {
+      changed = isChanged();
       suspect = false;
     }
     for (int tried = 1; changed || !wanted.equals(written); tried++) {
@@ -75,6 +78,15 @@ final class Shortcuts {
     return changed;
   }
 
+  /** Most tables are replaced before anybody asks, so the listing to compare with is made here. */
+  private boolean isChanged() throws InterruptedException {
+    String present = shell.run(LIST).text();
+    if (listed.isEmpty() && write(held).isEmpty()) {
+      listed = shell.run(LIST).text();
+    }
+    return !present.equals(listed);
+  }
+
   private static Links host(Gateways gateways) throws IOException {
     return gateways.networks().isEmpty() ? Links.NONE : Links.read(0);
   }
@@ -82,11 +94,13 @@ final class Shortcuts {
   /** Replaces the table in one step, and returns the errors. */
   private String write(String chains) throws InterruptedException {
     String table = chains.isEmpty() ? "" : TABLE + " {\n" + chains + "}\n";
-    String list = chains.isEmpty() ? "" : " && " + LIST;
-    Shell.Output output =
-        shell.run("nft -f - <<'END'%s\n%s\ndelete %2$s\n%sEND\n".formatted(list, TABLE, table));
-    listed = output.text();
-    return output.errors();
+    String errors =
+        shell
+            .run("exec nft -f - <<'END'\n%s\ndelete %1$s\n%sEND\n".formatted(TABLE, table))
+            .errors();
+    held = errors.isEmpty() ? chains : "";
+    listed = "";
+    return errors;
   }
 
   private void report(String errors) {

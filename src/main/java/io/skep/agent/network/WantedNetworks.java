@@ -6,6 +6,7 @@ import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.network.KernelReading.TablePlace;
 import io.skep.agent.network.Mesh.PublishedPort;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
  * @param mesh whether the node takes part in the routing mesh
  * @param names the addresses of the host at which containers ask for names
  * @param bridged the first process of each container in a bridge of the routing mesh
- * @param addresses those of the containers on this node, by network
+ * @param addresses those of the containers that this node has or is about to start, by network
  */
 record WantedNetworks(
     Tunnel tunnel,
@@ -106,10 +108,15 @@ record WantedNetworks(
     Map<Long, ContainerInterfaces> interfaces = new HashMap<>();
     Set<Long> bridged = new HashSet<>();
     Map<String, Set<String>> addresses = new HashMap<>();
+    BiConsumer<String, String> note =
+        (network, own) -> addresses.computeIfAbsent(network, _ -> new TreeSet<>()).add(own);
+    for (TaskEndpoint task : state.tasks().values()) {
+      if (task.node().equals(self.id())) {
+        task.addresses().forEach(note);
+      }
+    }
     for (NetworkedContainer container : containers) {
-      container
-          .addresses()
-          .forEach((id, own) -> addresses.computeIfAbsent(id, key -> new TreeSet<>()).add(own));
+      container.addresses().forEach(note);
       if (container.addresses().containsKey(NetworkEngine.MESH)) {
         bridged.add(container.pid());
       }

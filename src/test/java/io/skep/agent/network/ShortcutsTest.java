@@ -90,6 +90,16 @@ final class ShortcutsTest {
   }
 
   @Test
+  void aChangeIsFoundAndUndoneBeforeTheTableWasEverListed() throws Exception {
+    String table = host.run("nft --terse list table netdev skep_overlays");
+    host.run("nft flush table netdev skep_overlays");
+    shortcuts.suspect();
+
+    assertThat(align()).isTrue();
+    assertThat(host.run("nft --terse list table netdev skep_overlays")).isEqualTo(table);
+  }
+
+  @Test
   void aContainerThatReturnsOnAnotherPortIsReachedWithoutNewRules() throws Exception {
     ping(far, "10.0.1.5", 5);
     host.run("ip link del veth1");
