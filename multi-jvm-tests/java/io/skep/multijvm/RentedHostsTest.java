@@ -49,7 +49,7 @@ final class RentedHostsTest {
         echo 1 | tee /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/all/src_valid_mark
         iptables -A OUTPUT -d 169.254.0.0/16 -p udp -j REJECT
         cp $(command -v ip) /run/ip
-        for tool in ip bridge; do mount --bind /bin/false $(readlink -f $(command -v $tool)); done
+        for tool in ip bridge ss; do mount --bind /bin/false $(readlink -f $(command -v $tool)); done
         """
             .formatted(router));
   }

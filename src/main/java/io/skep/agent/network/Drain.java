@@ -1,8 +1,15 @@
 package io.skep.agent.network;
 
+import io.skep.agent.netlink.TcpSocket;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delays the stop signal of a task that gets no new connections any more, so that it loses no
@@ -10,6 +17,8 @@ import java.util.function.Supplier;
  * so the delay is short.
  */
 final class Drain {
+  private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+
   /** How long the last task of a service may take for a request. */
   static final Duration LAST_REQUESTS = Duration.ofSeconds(2);
 
@@ -99,7 +108,14 @@ final class Drain {
     }
   }
 
-  private static String connections(long pid) throws InterruptedException {
-    return OpenRequests.arePossible(pid) ? new Shell().run(OpenRequests.script(pid)).text() : "";
+  private static List<TcpSocket> connections(long pid) {
+    try {
+      return TcpSocket.read(pid);
+    } catch (IOException e) {
+      if (Files.exists(Path.of("/proc/" + pid + "/ns/net"))) {
+        LOG.warn("cannot wait for a task's open requests (module tcp_diag): {}", e.getMessage());
+      }
+      return List.of();
+    }
   }
 }

@@ -31,7 +31,7 @@ final class HostChecks {
                     "kernel",
                     "No overlay networks: "
                         + why
-                        + ". The daemon needs root, and \"apt install iproute2 iptables nftables\"."))
+                        + ". The daemon needs root, and \"apt install iptables nftables\"."))
         .orElse(Check.ok("kernel", "Linux " + System.getProperty("os.version")));
   }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** What keeps a node from all others, as far as managers know it without asking. */
 final class NodeFaults {
-  private static final String PACKAGES = "iproute2 nftables iptables util-linux";
+  private static final String PACKAGES = "nftables iptables util-linux";
 
   private final SwarmView view;
 

@@ -3,10 +3,6 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.network.Drain.Awaited;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -21,15 +17,6 @@ final class DrainTest {
   private Awaited after(int seconds) {
     return Drain.awaited(
         swarm.state(), STOPPING, Duration.ofSeconds(seconds), Duration.ofSeconds(30));
-  }
-
-  @Test
-  void aConnectionIsSeenWithoutAProgram() throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket _ = new Socket(server.getInetAddress(), server.getLocalPort())) {
-      assertThat(OpenRequests.arePossible(ProcessHandle.current().pid())).isTrue();
-    }
-    assertThat(OpenRequests.arePossible(Long.MAX_VALUE)).isFalse();
   }
 
   /** One websocket kept a service of one replica down for its whole grace period. */

@@ -9,16 +9,27 @@ import io.skep.agent.netlink.LinkChanges.NewLink;
 import io.skep.agent.netlink.Links;
 import io.skep.agent.netlink.Netlink;
 import io.skep.agent.netlink.NetlinkRequest;
+import io.skep.agent.netlink.TcpSocket;
 import io.skep.agent.routes.HostRoutes;
 import io.skep.model.spec.node.HostRoute;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ip} has made is read by netlink, and the kernel's refusals are told in its words. */
 @EngineTest
@@ -35,6 +46,32 @@ final class NetlinkTest {
   @AfterEach
   void end() throws IOException {
     host.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "::1"})
+  void aRequestIsOpenUntilItIsAnswered(String address) throws Exception {
+    var at = new InetSocketAddress(InetAddress.ofLiteral(address), 40_080);
+    var family = address.contains(":") ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
+    var soon = Awaitility.await().atMost(Duration.ofMinutes(1));
+    try (var server = host.call(() -> ServerSocketChannel.open(family).bind(at));
+        var client = host.call(() -> SocketChannel.open(at));
+        var served = server.accept()) {
+      soon.until(() -> OpenRequests.count(TcpSocket.read(host.pid())) == 0);
+
+      client.write(ByteBuffer.allocate(80));
+      served.read(ByteBuffer.allocate(80));
+      soon.until(
+          () -> OpenRequests.countRecent(TcpSocket.read(host.pid()), Duration.ofMillis(50)) == 0);
+      assertThat(OpenRequests.count(TcpSocket.read(host.pid()))).isOne();
+
+      served.write(ByteBuffer.allocate(70));
+      soon.until(() -> OpenRequests.count(TcpSocket.read(host.pid())) == 0);
+      assertThat(TcpSocket.read(host.pid()))
+          .filteredOn(each -> each.port() == at.getPort() && !each.listens())
+          .map(each -> List.of(each.received().bytes(), each.sent().bytes()))
+          .containsExactly(List.of(80L, 70L));
+    }
   }
 
   @Test

@@ -1,0 +1,70 @@
+package io.skep.agent.netlink;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A TCP socket that listens, is connected, or is being connected to.
+ *
+ * @param port the local one
+ */
+public record TcpSocket(int port, boolean listens, Traffic sent, Traffic received) {
+  // Constants of the kernel's interface: inet_diag_req_v2, inet_diag_msg and tcp_info.
+  private static final int SOCK_DIAG = 4;
+  private static final int BY_FAMILY = 20;
+  private static final byte[] FAMILIES = {2, 10};
+  private static final byte TCP = 6;
+  private static final int ESTABLISHED = 1;
+  private static final int SYN_RECEIVED = 3;
+  private static final int LISTEN = 10;
+  private static final int REQUEST_HEADER = 56;
+  private static final int HEADER = 72;
+  private static final int INFO = 2;
+  private static final int LAST_SENT = 44;
+  private static final int LAST_RECEIVED = 52;
+  private static final int BYTES_RECEIVED = 128;
+  private static final int BYTES_SENT = 200;
+
+  /**
+   * The data of one direction.
+   *
+   * @param age the milliseconds since the last of them, or since the connection was made
+   */
+  public record Traffic(long bytes, long age) {}
+
+  /** Reads those in the network namespace of a process; throws if that has ended. */
+  public static List<TcpSocket> read(long pid) throws IOException {
+    List<TcpSocket> all = new ArrayList<>();
+    try (Netlink kernel = Netlink.open(pid, SOCK_DIAG)) {
+      for (byte family : FAMILIES) {
+        ByteBuffer header = NetlinkRequest.header(REQUEST_HEADER);
+        header.put(family).put(TCP).put((byte) (1 << (INFO - 1)));
+        header.putInt(4, 1 << ESTABLISHED | 1 << SYN_RECEIVED | 1 << LISTEN);
+        all.addAll(
+            kernel.list(
+                new NetlinkRequest().message(BY_FAMILY, NetlinkRequest.ALL, header),
+                body -> Optional.of(of(body))));
+      }
+    }
+    return all;
+  }
+
+  private static TcpSocket of(ByteBuffer body) {
+    ByteBuffer info = NetlinkAttributes.behind(HEADER, body).get(INFO).data();
+    return new TcpSocket(
+        (int) new NetlinkAttributes(body.slice(4, Short.BYTES)).networkNumber(),
+        body.get(1) == LISTEN,
+        traffic(info, BYTES_SENT, LAST_SENT),
+        traffic(info, BYTES_RECEIVED, LAST_RECEIVED));
+  }
+
+  /** A connection that is being set up has no figures yet. */
+  private static Traffic traffic(ByteBuffer info, int bytes, int age) {
+    return info.limit() < bytes + Long.BYTES
+        ? new Traffic(0, 0)
+        : new Traffic(info.getLong(bytes), Integer.toUnsignedLong(info.getInt(age)));
+  }
+}
