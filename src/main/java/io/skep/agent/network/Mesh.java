@@ -214,7 +214,8 @@ final class Mesh {
                 port,
                 !ports.all().isEmpty(),
                 !layout.hostNameServers().isEmpty(),
-                encrypts ? MeshAddresses.tunnel(self.number()) : ""));
+                encrypts ? MeshAddresses.tunnel(self.number()) : "",
+                mtu(endpoints.state())));
     SortedMap<String, Map<String, String>> elements = new TreeMap<>(built.elements());
     ports.targets().forEach((protocol, map) -> elements.put("targets_" + protocol, map));
     return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.PacketSizes;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -132,6 +133,7 @@ final class MeshHooks {
       chain fit {
       oifname "MESH" tcp option maxseg size set rt mtu
       iifname { "MESH", BRIDGES } tcp option maxseg size set rt mtu
+      SMALL
       }
       chain guard_ipv6 {
       ct state new oifname { BRIDGES } ip6 daddr { SUBNETS } drop
@@ -157,6 +159,15 @@ final class MeshHooks {
       }
       """;
 
+  /** No route of IPv6 can say less than 1280 bytes. The kernel only ever lowers this option. */
+  private static final String BELOW_IPV6 =
+      """
+      iifname "MESH" meta nfproto ipv6 tcp option maxseg size set %1$d
+      oifname "MESH" meta nfproto ipv6 tcp option maxseg size set %1$d
+      """;
+
+  private static final int IPV6_AND_TCP = 60;
+
   private MeshHooks() {}
 
   /**
@@ -167,10 +178,14 @@ final class MeshHooks {
    * @param open whether the mesh has ports
    * @param names whether the host has the name server
    * @param inTunnel the address from which encrypted networks send; empty if there are none
+   * @param mtu that of the mesh
    */
-  static String chains(int port, boolean open, boolean names, String inTunnel) {
+  static String chains(int port, boolean open, boolean names, String inTunnel, int mtu) {
     String optional = (names ? NO_REFUSAL : "") + (inTunnel.isEmpty() ? "" : ONLY_ENCRYPTED);
     return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + optional)
+        .replace(
+            "SMALL\n",
+            mtu < PacketSizes.LEAST_FOR_IPV6 ? BELOW_IPV6.formatted(mtu - IPV6_AND_TCP) : "")
         .replace("SOURCE", inTunnel)
         .replace("PROBER", MeshClient.ADDRESS)
         .replace("NAMES", OverlayNames.NAME_SERVER)

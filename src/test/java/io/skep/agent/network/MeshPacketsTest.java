@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends real packets from a client through the nodes a and b to a task on b. */
@@ -263,8 +264,9 @@ final class MeshPacketsTest {
 
   /** The mesh once kept 1450 whatever the ingress network said, so large answers hung. */
   @ParameterizedTest
-  @ValueSource(ints = {1400, 1280})
-  void largeAnswersFitThroughAPathThatIsAsSmallAsIngressSays(int mtu) throws Exception {
+  @CsvSource({"1400, " + A, "1280, " + A, "1400, 2001:db8::1", "1300, 2001:db8::1"})
+  void largeAnswersFitThroughAPathThatIsAsSmallAsIngressSays(int mtu, String address)
+      throws Exception {
     for (MeshNode node : List.of(a, b)) {
       node.host.run(
           """
@@ -295,7 +297,7 @@ final class MeshPacketsTest {
     }
 
     try (ServerSocket server = task.call(() -> new ServerSocket(80));
-        Socket caller = connect(client, A, 8080);
+        Socket caller = connect(client, address, 8080);
         Socket accepted = server.accept()) {
       accepted.setSoTimeout(PATIENCE_MILLIS);
       accepted.getOutputStream().write(new byte[20_000]);
