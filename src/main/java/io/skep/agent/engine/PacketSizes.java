@@ -55,19 +55,27 @@ public record PacketSizes(int hosts, boolean ipv6) {
     // Nodes of earlier releases leave 50 bytes in overlays, whatever the version of IP is.
     int plain = hosts == 0 && !network.ingress() ? VXLAN : overhead();
     int left = between(network) - (network.isEncrypted() ? VXLAN + WIREGUARD : plain);
-    boolean hasIpv6 = !network.ingress() && !network.pools().stream().allMatch(IpamPool::ofIpv4);
-    return ofContainers(network).orElse(hasIpv6 ? Math.max(left, LEAST_FOR_IPV6) : left);
+    return ofContainers(network).orElse(hasIpv6(network) ? Math.max(left, LEAST_FOR_IPV6) : left);
   }
 
   /** The size of the packets that must pass between the hosts for a network's sake. */
   public int needed(OverlayNetwork network) {
     int inside = ofContainers(network).orElse(0);
     if (inside == 0) {
-      return between(network);
+      return Math.max(between(network), least(network));
     }
     return network.isEncrypted()
         ? Math.min(inside + VXLAN + WIREGUARD, between())
         : inside + overhead();
+  }
+
+  private static boolean hasIpv6(OverlayNetwork network) {
+    return !network.ingress() && !network.pools().stream().allMatch(IpamPool::ofIpv4);
+  }
+
+  /** The size below which no option brings a network's packets. The tunnel splits its own. */
+  private int least(OverlayNetwork network) {
+    return hasIpv6(network) && !network.isEncrypted() ? LEAST_FOR_IPV6 + overhead() : 0;
   }
 
   /**
@@ -84,8 +92,19 @@ public record PacketSizes(int hosts, boolean ipv6) {
             .map(OverlayNetwork::name)
             .sorted()
             .toList();
-    return "raise the MTU between the hosts, or create %s anew with --opt %s=%d"
+    String ofHosts =
+        hosts > largest
+            ? "set the MTU of each host's network device to " + largest
+            : "raise the MTU between the hosts";
+    int least = networks.stream().mapToInt(this::least).max().orElse(0);
+    if (least > largest) {
+      return ("set the MTU of each host's network device to %d and let fragments pass, as no option"
+              + " brings a network with IPv6 below %d")
+          .formatted(fitting, least);
+    }
+    return "%s, or create %s anew with --opt %s=%d"
         .formatted(
+            ofHosts,
             names.isEmpty() || names.size() > MOST_NAMED
                 ? "all networks"
                 : String.join(", ", names),

@@ -42,7 +42,9 @@ final class PacketSizesTest {
     "encrypted, 1400, 1500, 1500, false, 1270, 1400",
     "ingress, 1400, 1500, 1500, false, 1350, 1400",
     "encrypted ingress, '', 1500, 1280, false, 1150, 1280",
-    "six, '', 1280, 1280, false, 1280, 1280",
+    "six, '', 1280, 1280, false, 1280, 1330",
+    "six, 1300, 1500, 1500, false, 1280, 1330",
+    "encrypted six, 1300, 1500, 1500, false, 1280, 1300",
     // Networks from before format 4.
     "plain, 1400, 0, 1500, false, 1400, 1450",
     "encrypted, 1300, 0, 1500, false, 1300, 1430",
@@ -78,5 +80,15 @@ final class PacketSizesTest {
         .isEqualTo(
             "raise the MTU between the hosts, or create plain anew with --opt com.docker.network.driver.mtu=1450");
     assertThat(new PacketSizes(0, false).remedy(List.of(), 1400)).endsWith("mtu=1350");
+  }
+
+  @Test
+  void theRemedyOffersTheHostsDevicesFirstAndNoOptionThatCannotHelp() {
+    PacketSizes sizes = new PacketSizes(1500, false);
+    List<OverlayNetwork> six = List.of(network("six", "", 1500));
+
+    assertThat(sizes.remedy(six, 1400))
+        .startsWith("set the MTU of each host's network device to 1400, or create six anew");
+    assertThat(sizes.remedy(six, 1300)).contains("device to 1300").doesNotContain("--opt");
   }
 }
