@@ -49,6 +49,7 @@ final class FirewallCheck {
       List<String> restricted =
           probes.stream()
               .filter(probe -> !passed.contains(probe) && !blocked.contains(probe))
+              .filter(probe -> FirewallProbePlan.isStranger(probe.from()))
               .map(FirewallProbe::port)
               .distinct()
               .toList();

@@ -32,11 +32,14 @@ final class FirewallProbePlan {
   private static final int NAMES = 53;
   private static final int HTTPS = 443;
 
-  /** Clients that no firewall knows, from the blocks for documentation. */
-  private static final List<String> STRANGERS = List.of("192.0.2.77", "2001:db8:77::1");
+  /**
+   * Clients that no firewall knows. Many drop the blocks for documentation, so these are of the
+   * public sink AS112. No packet to them leaves the {@link ProbeHost}.
+   */
+  private static final List<String> STRANGERS = List.of("192.175.48.77", "2620:4f:8000:77::1");
 
   /** The same behind another node. */
-  private static final List<String> FAR_STRANGERS = List.of("192.0.2.78", "2001:db8:78::1");
+  private static final List<String> FAR_STRANGERS = List.of("192.175.48.78", "2620:4f:8000:78::1");
 
   private final HostDevices host;
   private final NetworkState state;
@@ -86,20 +89,27 @@ final class FirewallProbePlan {
 
   /**
    * Returns the probes whose loss is a fault. A published port that is open to some clients is
-   * closed to the others on purpose.
+   * closed to the others on purpose. If strangers pass, only the banned clients are excused.
    */
   static List<FirewallProbe> blocked(Collection<FirewallProbe> tried, Set<FirewallProbe> passed) {
     List<FirewallProbe> lost = tried.stream().filter(each -> !passed.contains(each)).toList();
-    List<FirewallProbe> restricted =
+    List<FirewallProbe> refused =
         lost.stream()
             .filter(each -> each.way() == Way.MESH)
             .filter(each -> passed.stream().anyMatch(other -> differInClient(each, other)))
             .toList();
+    List<FirewallProbe> restricted =
+        refused.stream().filter(each -> isStranger(each.from())).toList();
     return lost.stream()
+        .filter(each -> !refused.contains(each))
         .filter(
             each ->
                 !each.isOfMesh() || restricted.stream().noneMatch(other -> havePort(each, other)))
         .toList();
+  }
+
+  static boolean isStranger(End client) {
+    return STRANGERS.contains(client.address());
   }
 
   private static boolean differInClient(FirewallProbe one, FirewallProbe other) {

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * @param helped those of them that pass with the rules of {@link FirewallCommands}
  * @param bare the probes that leave the host with the address of their container
  * @param unchecked why other firewalls were not probed, in words
- * @param restricted the published ports that are open to some clients only, as in {@code 80/tcp}
+ * @param restricted the published ports that are closed to strangers on purpose, as in {@code
+ *     80/tcp}
  */
 record FirewallResults(
     List<Firewall> firewalls,

@@ -43,7 +43,7 @@ final class ProbeHost implements AutoCloseable {
   private static final String NEXT6 = "fe80::1";
 
   /** An address behind which the host can hide its containers. */
-  private static final String OUTER = "192.0.2.1";
+  private static final String OUTER = "192.175.48.79";
 
   /**
    * Does to probes what Skep's own tables do before and after a firewall; see {@link MeshHooks}.

@@ -82,7 +82,19 @@ final class FirewallCheckTest {
   @Test
   void portsThatAreOpenToChosenClientsAreNoFault() throws Exception {
     String rules = OPEN_FOR_CONTAINERS + "ip saddr 198.51.100.7 ct status dnat accept";
-    assertThat(check(dropping("forward", rules)).findings(COMMANDS)).isEmpty();
+    FirewallResults results = check(dropping("forward", rules));
+    assertThat(results.findings(COMMANDS)).isEmpty();
+    assertThat(results.restricted()).contains("8080/tcp");
+  }
+
+  /** The real probes of a restricted port do not count, so a list of banned clients hid faults. */
+  @Test
+  void aListOfBannedClientsIsNoFaultAndRestrictsNoPort() throws Exception {
+    String banned = "iifname eth0 ip saddr { 192.0.2.0/24, 198.51.100.7 } drop\naccept";
+    FirewallResults results = check(dropping("forward", banned));
+
+    assertThat(results.findings(COMMANDS)).isEmpty();
+    assertThat(results.restricted()).isEmpty();
   }
 
   @Test
