@@ -26,6 +26,8 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   private static final int GET = 26;
   private static final int HEADER = 12;
   private static final int DESTINATION = 1;
+  private static final int SOURCE = 2;
+  private static final int ARRIVAL = 3;
   private static final int DEVICE = 4;
   private static final int ROUTER = 5;
   private static final int METRIC = 6;
@@ -42,6 +44,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   private static final byte ANY_SCOPE = (byte) 255;
   private static final int ON_LINK = 4;
   private static final int CACHED = 0x200;
+  private static final int WITH_TABLE = 0x1000;
   private static final int IPV6_METRIC = 1024;
 
   /** What a route does. */
@@ -80,15 +83,39 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
     }
   }
 
+  /**
+   * Asks which route a packet would take; empty if the kernel would drop it.
+   *
+   * @param arrival the index of the device by which it comes; 0 if the host sends it
+   */
+  public static Optional<Route> chosen(Netlink kernel, Address from, int arrival, Address to)
+      throws IOException {
+    ByteBuffer header = NetlinkRequest.header(HEADER).put(to.family());
+    header.put((byte) to.length()).put((byte) from.length()).putInt(8, WITH_TABLE);
+    NetlinkRequest request =
+        new NetlinkRequest()
+            .message(GET, 0, header)
+            .attribute(SOURCE, from.ip())
+            .attribute(ARRIVAL, arrival)
+            .attribute(DESTINATION, to.ip());
+    try {
+      return kernel.list(request, Route::read).stream().findFirst();
+    } catch (NetlinkException dropped) {
+      return Optional.empty();
+    }
+  }
+
   private static NetlinkRequest all() {
     return new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]);
   }
 
   private static Optional<Route> of(ByteBuffer body) {
+    return (body.getInt(8) & CACHED) == 0 ? read(body) : Optional.empty();
+  }
+
+  private static Optional<Route> read(ByteBuffer body) {
     byte type = body.get(7);
-    if (!Address.isIp(body.get(0))
-        || (body.getInt(8) & CACHED) != 0
-        || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
+    if (!Address.isIp(body.get(0)) || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
       return Optional.empty();
     }
     NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);

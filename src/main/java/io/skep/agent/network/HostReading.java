@@ -12,12 +12,12 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds what on this host is in the way of the swarm's networks. Thread-safe. */
 final class HostReading {
@@ -71,13 +71,23 @@ final class HostReading {
         }
       }
       FirewallCommands commands = new FirewallCommands(subject.devices());
+      List<Blocked> blocked = new ArrayList<>(notForwarding(subject));
+      List<String> unchecked = new ArrayList<>(results.unchecked());
+      PolicyRoutes routes = PolicyRoutes.of(blocked.isEmpty() ? subject.probes() : List.of());
+      for (String diverted : routes.problems()) {
+        if (routes.certain()) {
+          blocked.add(new Blocked(diverted, ""));
+        } else {
+          unchecked.add(diverted + ", unless a firewall marks them");
+        }
+      }
+      blocked.addAll(results.findings(commands));
       return new HostReport(
           why,
           heldPorts.get(),
-          Stream.concat(notForwarding(subject).stream(), results.findings(commands).stream())
-              .toList(),
+          blocked,
           results.closedPorts(commands),
-          results.unchecked(),
+          unchecked,
           oldNetworks(subject.devices(), state.get().networks().values(), containers.last()),
           results.restricted());
     } finally {

@@ -133,7 +133,7 @@ final class HostRouting {
     return table >= TABLES && table < TABLES + MeshAddresses.NODES;
   }
 
-  private static boolean isOurs(RoutingRule rule) {
+  static boolean isOurs(RoutingRule rule) {
     boolean toGroup =
         rule.jump() > GROUP_RULES && rule.jump() < GROUP_RULES + MeshAddresses.NODES / GROUP;
     return isOurs(rule.table())

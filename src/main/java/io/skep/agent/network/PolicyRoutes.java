@@ -1,0 +1,78 @@
+package io.skep.agent.network;
+
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.Route;
+import io.skep.agent.netlink.RoutingRule;
+import io.skep.agent.network.FirewallProbe.End;
+import io.skep.agent.network.FirewallProbe.Way;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds routing rules of other programs that part outside clients from tasks. No node can send as
+ * such a client, so the kernel is asked how it would route the packets.
+ *
+ * @param problems in words
+ * @param certain false if the answer may depend on marks, which only real packets get
+ */
+record PolicyRoutes(List<String> problems, boolean certain) {
+  /** Asks for those of the probes that come from a stranger to a task of this host, over IPv4. */
+  static PolicyRoutes of(List<FirewallProbe> probes) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      List<RoutingRule> foreign =
+          RoutingRule.read(kernel).stream().filter(rule -> !HostRouting.isOurs(rule)).toList();
+      Links host = Links.read(kernel);
+      Set<String> problems = new LinkedHashSet<>();
+      for (FirewallProbe probe : probes) {
+        if (probe.way() == Way.MESH
+            && FirewallProbePlan.isStranger(probe.from())
+            && !probe.from().isIpv6()
+            && FirewallProbePlan.BRIDGES.contains(probe.target().device())) {
+          problem(kernel, host, probe).ifPresent(problems::add);
+        }
+      }
+      return new PolicyRoutes(
+          List.copyOf(problems), foreign.stream().allMatch(rule -> rule.mask() == 0));
+    }
+  }
+
+  private static Optional<String> problem(Netlink kernel, Links host, FirewallProbe probe)
+      throws IOException {
+    End client = probe.from();
+    End task = probe.target();
+    Route own = route(kernel, host, probe.to(), client).orElse(null);
+    if (own == null || own.device() != index(host, client)) {
+      return Optional.empty(); // The host itself serves no strangers there, as under a full tunnel.
+    }
+    boolean arrives =
+        route(kernel, host, client, task)
+            .filter(it -> it.device() == index(host, task))
+            .isPresent();
+    // One route may have several paths.
+    boolean returns =
+        route(kernel, host, task, client)
+            .filter(it -> it.device() == own.device() || it.table() == own.table())
+            .isPresent();
+    return arrives && returns
+        ? Optional.empty()
+        : Optional.of(
+            "its routing rules (ip rule) divert the packets between clients on %s and tasks in %s"
+                .formatted(client.device(), task.device()));
+  }
+
+  private static Optional<Route> route(Netlink kernel, Links host, End from, End to)
+      throws IOException {
+    return Route.chosen(
+        kernel, Address.of(from.address()), index(host, from), Address.of(to.address()));
+  }
+
+  private static int index(Links host, End end) {
+    return host.named(end.device()).map(Link::index).orElse(0);
+  }
+}
