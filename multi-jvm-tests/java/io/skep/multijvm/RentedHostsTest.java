@@ -231,6 +231,36 @@ final class RentedHostsTest {
   }
 
   @Test
+  void routingRulesThatDivertOutsideClientsAreNamed() {
+    deploy("");
+    onBoth("/run/ip link add vpn up type bridge; /run/ip route add default dev vpn table 77");
+    for (String packets : List.of("from 172.16.0.0/12", "iif eth0")) {
+      swarm.run(1, "/run/ip rule add pref 5000 " + packets + " lookup 77").orThrow();
+      String found = check();
+      swarm.run(1, "/run/ip rule del pref 5000").orThrow();
+
+      assertThat(found)
+          .contains("divert the packets between clients on eth0 and tasks in docker_gwbridge");
+    }
+    assertThat(check()).isEqualTo(WELL);
+    onBoth("/run/ip link del vpn");
+  }
+
+  @Test
+  void lossByChanceIsNotBlamedOnSizesOrChecksums() {
+    deploy("");
+    onBoth(
+        """
+        nft 'table inet broken { chain c { type filter hook input priority 0;
+          iifname eth0 udp dport 4789 numgen random mod 100 < 30 drop; }; }'
+        """);
+
+    assertThat(check().lines().skip(1))
+        .hasSize(2)
+        .allMatch(line -> line.contains("many packets are lost"));
+  }
+
+  @Test
   void runningTasksFollowTheSmallestHost() {
     deploy("");
     assertThat(mtus()).isEqualTo("1370 1450");

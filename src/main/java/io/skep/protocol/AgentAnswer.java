@@ -149,7 +149,7 @@ public sealed interface AgentAnswer
   /**
    * The way to another node.
    *
-   * @param answered whether small packets got an answer
+   * @param answered whether most small packets got an answer
    * @param largest the size of the largest packet that arrived whole, in bytes; 0 if only packets
    *     arrived whose checksums the network card has not touched
    * @param transfers whether a longer transfer over TCP came to its end

@@ -20,6 +20,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,8 @@ final class PathProbes implements AutoCloseable {
   private static final int IP_AND_UDP = 28;
   private static final int MOST = 65_535;
   private static final int TRIES = 12;
+  private static final int STEADY_TRIES = 20;
+  private static final int STEADY_ANSWERS = 15;
   private static final Duration ANSWER = Duration.ofMillis(100);
   private static final Duration ANSWERS = Duration.ofMillis(200);
   private static final Duration LOOK = Duration.ofMillis(1);
@@ -64,6 +68,7 @@ final class PathProbes implements AutoCloseable {
   /** The largest packet that each node has confirmed, by its number; 0 for a split one. */
   private final Map<Integer, Integer> confirmed = new ConcurrentHashMap<>();
 
+  private final Map<Integer, Semaphore> answers = new ConcurrentHashMap<>();
   private final Set<Integer> heard = ConcurrentHashMap.newKeySet();
 
   private PathProbes(
@@ -147,7 +152,7 @@ final class PathProbes implements AutoCloseable {
   }
 
   private AgentAnswer.Path path(int node) throws IOException, InterruptedException {
-    if (!passes(node, 0)) {
+    if (!passes(node, 0) || (tunnel != null && !isSteady(node))) {
       return new AgentAnswer.Path(false, 0, false);
     }
     int largest = largest(node);
@@ -158,6 +163,22 @@ final class PathProbes implements AutoCloseable {
                 || ProbeTransfers.succeeds(
                     Objects.requireNonNull(sockets.clients().get(node)), to));
     return new AgentAnswer.Path(true, largest, transfers);
+  }
+
+  /** Whether most packets are confirmed. Otherwise any later probe could fail by chance. */
+  private boolean isSteady(int node) throws IOException, InterruptedException {
+    Semaphore answered = answers(node);
+    answered.drainPermits();
+    int missing = STEADY_ANSWERS;
+    for (int i = 0; i < STEADY_TRIES && missing > 0; i++) {
+      send(node, 0, false);
+      missing -= answered.tryAcquire(ANSWER.toMillis(), TimeUnit.MILLISECONDS) ? 1 : 0;
+    }
+    return answered.tryAcquire(missing, TRIES * ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Semaphore answers(int node) {
+    return answers.computeIfAbsent(node, _ -> new Semaphore(0));
   }
 
   private int largest(int node) throws IOException, InterruptedException {
@@ -218,6 +239,7 @@ final class PathProbes implements AutoCloseable {
         int size = data.getInt();
         if (data.get() == 1) {
           confirmed.merge(node, size, Math::max);
+          answers(node).release();
         } else {
           heard.add(node);
           send(node, size, true);

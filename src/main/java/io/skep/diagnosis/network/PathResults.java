@@ -153,7 +153,7 @@ record PathResults(
             new NetworkFault(
                 from.name(),
                 to.name(),
-                "most packets are lost or late",
+                "many packets are lost or late",
                 "see whether the hosts or the network between them are overloaded"))
         : Optional.empty(); // The other node names it.
   }
