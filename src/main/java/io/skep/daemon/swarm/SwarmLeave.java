@@ -51,7 +51,9 @@ final class SwarmLeave {
           .toCompletableFuture()
           .join();
     } catch (CompletionException e) {
-      throw new StartupException("could not remove all containers of this node", e);
+      throw new StartupException(
+          "could not remove all containers of this node, which has left the swarm all the same; make sure that the Docker Engine answers, and restart Skep's daemon to finish",
+          e);
     }
   }
 
