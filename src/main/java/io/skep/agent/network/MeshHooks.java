@@ -162,8 +162,8 @@ final class MeshHooks {
   /** No route of IPv6 can say less than 1280 bytes. The kernel only ever lowers this option. */
   private static final String BELOW_IPV6 =
       """
-      iifname "MESH" meta nfproto ipv6 tcp option maxseg size set %1$d
-      oifname "MESH" meta nfproto ipv6 tcp option maxseg size set %1$d
+      iifname "MESH" meta nfproto ipv6 tcp option maxseg size set SEGMENT
+      oifname "MESH" meta nfproto ipv6 tcp option maxseg size set SEGMENT
       """;
 
   private static final int IPV6_AND_TCP = 60;
@@ -183,9 +183,8 @@ final class MeshHooks {
   static String chains(int port, boolean open, boolean names, String inTunnel, int mtu) {
     String optional = (names ? NO_REFUSAL : "") + (inTunnel.isEmpty() ? "" : ONLY_ENCRYPTED);
     return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + optional)
-        .replace(
-            "SMALL\n",
-            mtu < PacketSizes.LEAST_FOR_IPV6 ? BELOW_IPV6.formatted(mtu - IPV6_AND_TCP) : "")
+        .replace("SMALL\n", mtu < PacketSizes.LEAST_FOR_IPV6 ? BELOW_IPV6 : "")
+        .replace("SEGMENT", String.valueOf(mtu - IPV6_AND_TCP))
         .replace("SOURCE", inTunnel)
         .replace("PROBER", MeshClient.ADDRESS)
         .replace("NAMES", OverlayNames.NAME_SERVER)
