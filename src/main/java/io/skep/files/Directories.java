@@ -1,16 +1,19 @@
 package io.skep.files;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
-/** Moves, syncs and deletes directories and their entries. */
+/** Lists, moves, syncs and deletes directories and their entries. */
 public final class Directories {
   private Directories() {}
 
@@ -40,12 +43,29 @@ public final class Directories {
     if (!Files.exists(tree)) {
       return;
     }
-    try (Stream<Path> files = Files.walk(tree)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+    for (Path file : walk(tree)) {
+      Files.deleteIfExists(file);
     }
+  }
+
+  /**
+   * Lists a tree, each directory after its entries. Follows no links. Unlike {@link Files#walk}, it
+   * does not fail at an entry that is renamed or deleted meanwhile.
+   */
+  public static List<Path> walk(Path tree) throws IOException {
+    List<Path> all = new ArrayList<>();
+    if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(tree)) {
+        for (Path entry : entries) {
+          all.addAll(walk(entry));
+        }
+      } catch (NoSuchFileException gone) {
+        return all;
+      } catch (DirectoryIteratorException e) {
+        throw e.getCause();
+      }
+    }
+    all.add(tree);
+    return all;
   }
 }
