@@ -155,7 +155,9 @@ final class AddressesTest {
       copy.stop();
       Path original = Path.of(host("w1").host().root() + host("w1").state().toString());
       Path target = Path.of(copy.host().root() + copy.state().toString());
-      Ran.of(SOON, List.of("cp", "-a", original + "/swarm", target.toString())).orThrow();
+      // The original runs, so cp may miss a temporary file.
+      Ran copied = Ran.of(SOON, List.of("cp", "-a", original + "/swarm", target.toString()));
+      assertThat(target.resolve("swarm/state.json")).as(copied.err()).exists();
       copy.start();
       String[] refusal = {
         "cannot move to " + copy.host().address(),

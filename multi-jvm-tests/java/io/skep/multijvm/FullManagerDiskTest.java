@@ -58,7 +58,7 @@ final class FullManagerDiskTest {
     for (Member each : swarm.members()) {
       until("health", () -> swarm.api(each).get("/skep/v1/health").isOk());
       until("a write", () -> createLarge(each).isOk());
-      String temporary = "find " + each.state() + " -name '*.new'";
+      String temporary = "find " + each.state() + " -ignore_readdir_race -name '*.new'";
       until("no temporary file", () -> each.shell(temporary).orThrow().isEmpty());
       assertThat(((SkepMember) each).daemon().log().lines().count()).isLessThan(2_000);
     }

@@ -3,6 +3,7 @@ package io.skep.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.files.Directories;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.journal.raft.TestManagers;
 import io.skep.model.spec.node.Reachability;
@@ -394,9 +395,9 @@ final class ManagersTest {
   }
 
   private boolean holdsTheFirstEntry(String name) {
-    try (var files = Files.walk(dir.resolve(name).resolve("raft"))) {
-      return files.anyMatch(
-          file -> file.getFileName().toString().matches("log_(inprogress_0|0-.*)"));
+    try {
+      return Directories.walk(dir.resolve(name).resolve("raft")).stream()
+          .anyMatch(file -> file.getFileName().toString().matches("log_(inprogress_0|0-.*)"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,6 +3,7 @@ package io.skep.journal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.files.Directories;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
 import io.skep.raft.GroupConfig.Start;
@@ -221,16 +222,16 @@ final class JournalRecoveryTest {
   }
 
   private List<Path> checkpoints() throws IOException {
-    try (var files = Files.walk(dir.resolve("raft"))) {
-      return files.filter(file -> file.getFileName().toString().startsWith("checkpoint.")).toList();
-    }
+    return Directories.walk(dir.resolve("raft")).stream()
+        .filter(file -> file.getFileName().toString().startsWith("checkpoint."))
+        .toList();
   }
 
   private List<Path> segments() throws IOException {
-    try (var files = Files.walk(dir.resolve("raft"))) {
-      return new ArrayList<>(
-          files.filter(file -> file.getFileName().toString().startsWith("log_")).toList());
-    }
+    return new ArrayList<>(
+        Directories.walk(dir.resolve("raft")).stream()
+            .filter(file -> file.getFileName().toString().startsWith("log_"))
+            .toList());
   }
 
   private Path openSegment() throws IOException {

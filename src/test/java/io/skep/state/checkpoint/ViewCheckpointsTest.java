@@ -3,6 +3,7 @@ package io.skep.state.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.audit.history.EventHistory;
+import io.skep.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EventLog;
 import io.skep.journal.PayloadCipher;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,9 +75,7 @@ final class ViewCheckpointsTest {
   }
 
   private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
-      return all.filter(Files::isRegularFile).sorted().toList();
-    }
+    return Directories.walk(folder).stream().filter(Files::isRegularFile).sorted().toList();
   }
 
   private long size() throws IOException {
