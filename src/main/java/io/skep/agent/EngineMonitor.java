@@ -375,8 +375,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   }
 
   private Behavior<Command> onFailed(Failed message) {
-    Throwable cause = message.why().getCause();
-    LOG.warn("engine: {}: {}", message.what(), cause == null ? message.why() : cause.toString());
+    Throwable cause = Objects.requireNonNullElse(message.why().getCause(), message.why());
+    LOG.warn("engine: {}: {}", message.what(), cause.toString());
     return this;
   }
 }
