@@ -170,6 +170,7 @@ final class AgentRecoveryTest extends AgentBench {
   void anAgentSaysThatItsEngineIsAwayAndThenCountsAsDown() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
+      assertThat(container(task).pid()).as("no process of this host").isGreaterThan(1 << 22);
       engine.goAway(false);
       assertThat(testDispatcher.await(DispatcherMessage.Unwell.class).conditions())
           .extracting(NodeCondition::type)

@@ -33,7 +33,8 @@ final class MemoryContainer {
     }
   }
 
-  private static final long PID = 4000;
+  /** Above the kernel's limit, so that the agent takes no process of the host for the container. */
+  private static final long PID = 5_000_000;
 
   final String id;
   final ContainerRequest request;
