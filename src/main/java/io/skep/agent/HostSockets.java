@@ -1,9 +1,11 @@
 package io.skep.agent;
 
+import static io.skep.model.socket.SocketPaths.same;
+
+import io.skep.model.socket.SocketPaths;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.Mount;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualExists) {
   /** Where programs expect Docker's socket. */
-  public static final Path USUAL = Path.of("/run/docker.sock");
+  public static final Path USUAL = Path.of(SocketPaths.USUAL);
 
   /**
    * Returns the mounts for a task's container.
@@ -70,18 +72,5 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
 
   private static boolean binds(Mount mount, @Nullable Path source) {
     return source != null && "bind".equals(mount.type()) && same(mount.source(), source.toString());
-  }
-
-  /** Whether these are spellings of one path, given that {@code /var/run} is {@code /run}. */
-  public static boolean same(@Nullable String one, String other) {
-    try {
-      return one != null && plain(one).equals(plain(other));
-    } catch (InvalidPathException noPath) {
-      return false;
-    }
-  }
-
-  private static String plain(String path) {
-    return Path.of(path).normalize().toString().replaceFirst("^/var/run(?=/|$)", "/run");
   }
 }

@@ -10,6 +10,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Json;
 import io.skep.daemon.socket.ServedSockets.Holder;
 import io.skep.model.Principal;
+import io.skep.model.socket.SocketPaths;
 import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +59,7 @@ final class PassedSockets {
     Predicate<String> isSocket =
         source ->
             host.get().isDockers(source)
-                || own.stream().anyMatch(path -> HostSockets.same(source, path.toString()));
+                || own.stream().anyMatch(path -> SocketPaths.same(source, path.toString()));
     ObjectNode container = given.deepCopy();
     replaceSources(container.path("HostConfig"), isSocket, () -> open(holder).toString());
     if (container.equals(given)) {

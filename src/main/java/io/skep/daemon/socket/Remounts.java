@@ -1,8 +1,8 @@
 package io.skep.daemon.socket;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.agent.HostSockets;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +37,7 @@ record Remounts(LocalEngine engine) {
     return container
         .path("Mounts")
         .valueStream()
-        .filter(mount -> HostSockets.same(mount.path("Source").asText(), socket.toString()))
+        .filter(mount -> SocketPaths.same(mount.path("Source").asText(), socket.toString()))
         .toList();
   }
 
