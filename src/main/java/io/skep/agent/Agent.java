@@ -113,7 +113,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.clock = clock;
     this.tasks = new TaskControllers(context, steps, monitor);
     this.questions =
-        new LeaderQuestions(node, context.getSelf(), calls, tasks, volumes, usage, networks);
+        new LeaderQuestions(node, context.getSelf(), calls, tasks, steps, volumes, usage, networks);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);

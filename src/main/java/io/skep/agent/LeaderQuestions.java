@@ -2,6 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
@@ -20,6 +21,7 @@ record LeaderQuestions(
     ActorRef<AgentMessage> agent,
     EngineCalls calls,
     TaskControllers tasks,
+    TaskSteps steps,
     NodeVolumes volumes,
     UsageSampler usage,
     ContainerNetworks networks) {
@@ -32,13 +34,18 @@ record LeaderQuestions(
           case AgentQuestion.MountVolume asked -> mount(asked);
           case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
+          case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };
     var _ =
         answering
-            .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
+            .exceptionally(failure -> new AgentAnswer.Unable(words(failure)))
             .thenAccept(
                 answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));
+  }
+
+  private static String words(Throwable failure) {
+    return failure instanceof EngineException engine ? engine.words() : String.valueOf(failure);
   }
 
   private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume asked) {

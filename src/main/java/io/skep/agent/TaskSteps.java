@@ -12,9 +12,11 @@ import io.skep.agent.session.Backoff;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.Mount;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
 import java.io.UncheckedIOException;
@@ -106,6 +108,11 @@ final class TaskSteps {
 
   EarlierContainers earlier() {
     return earlier;
+  }
+
+  /** Answers what the host has. */
+  CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
+    return calls.run(settings.call(), () -> new AgentAnswer.Found(engine.inventory(query, node)));
   }
 
   Duration patience() {

@@ -17,6 +17,7 @@ import io.skep.api.http.ApiServer;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
+import io.skep.api.inventory.NodeInventories;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.run.RunOrders;
 import io.skep.api.run.RunRoutes;
@@ -80,6 +81,7 @@ final class ClientAccess {
     new AccessRoutes(gate).addInternal(routes);
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
     usage(gate, host).addTo(routes);
+    new NodeInventories(gate).addTo(routes);
     new RunOrders(gate, host::leases).addTo(routes);
   }
 

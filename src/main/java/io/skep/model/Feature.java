@@ -54,6 +54,7 @@ public enum Feature {
       4,
       "following the MTU of the hosts",
       "networks assume 1500, and the MTU option of a new one is that of its containers"),
+  INVENTORY(4, "asking a node for its volumes and containers", "only upgraded nodes are asked"),
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part");
 
   private final int format;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.Immutable;
+import io.skep.model.inventory.Inventory;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.PortRoutes.class, name = "port-routes"),
   @JsonSubTypes.Type(value = HostReport.class, name = "host"),
   @JsonSubTypes.Type(value = UsageReport.class, name = "usage"),
+  @JsonSubTypes.Type(value = AgentAnswer.Found.class, name = "inventory"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -33,10 +35,14 @@ public sealed interface AgentAnswer
         AgentAnswer.PathsClosed,
         AgentAnswer.Routes,
         AgentAnswer.PortRoutes,
+        AgentAnswer.Found,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
   record Unable(String reason) implements AgentAnswer {}
+
+  /** What the host has of the things that were asked for. */
+  record Found(Inventory inventory) implements AgentAnswer {}
 
   /** What a failed task has written last. */
   record Output(TaskOutput output) implements AgentAnswer {}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,12 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.PullImage.class, name = "pull-image"),
   @JsonSubTypes.Type(value = AgentQuestion.MountVolume.class, name = "mount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.UnmountVolume.class, name = "unmount-volume"),
+  @JsonSubTypes.Type(value = AgentQuestion.ReadInventory.class, name = "read-inventory"),
 })
 public sealed interface AgentQuestion {
+  /** Which of these things does the host have? Nodes before format 4 are not asked. */
+  record ReadInventory(InventoryQuery query) implements AgentQuestion {}
+
   /**
    * What has a failed task written last? Only asked in a swarm of format 3.
    *

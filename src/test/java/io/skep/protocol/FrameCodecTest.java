@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.Tasks;
 import io.skep.model.TaskId;
+import io.skep.model.inventory.BoundPort;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -78,6 +82,27 @@ final class FrameCodecTest {
                 null)),
         new Frame.Ask(8, new AgentQuestion.TryPaths(2, List.of("n1"), List.of())),
         new Frame.Ask(9, new AgentQuestion.ClosePaths(2)),
+        new Frame.Ask(9, new AgentQuestion.ReadInventory(InventoryQuery.ofVolumes(List.of("db")))),
+        new Frame.Answer(
+            9,
+            new AgentAnswer.Found(
+                new Inventory(
+                    List.of(new Inventory.Volume("db", false, "shop")),
+                    List.of("/srv"),
+                    List.of(
+                        new FoundContainer(
+                            "c1",
+                            "shop-db-1",
+                            "db",
+                            true,
+                            "always",
+                            "shop",
+                            "/shop",
+                            "db",
+                            1,
+                            List.of(new FoundContainer.Mounted("db", "/data", true)),
+                            List.of(new BoundPort("80/tcp", "")))),
+                    List.of()))),
         new Frame.Answer(7, new AgentAnswer.PathsOpen(2, "eth0", List.of())),
         new Frame.Answer(
             8,

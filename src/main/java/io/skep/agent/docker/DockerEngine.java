@@ -25,7 +25,10 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.routes.HostRoutes;
+import io.skep.model.NodeId;
 import io.skep.model.UrlText;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.GenericResource;
@@ -155,6 +158,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     } catch (IOException e) {
       throw api.broken(e);
     }
+  }
+
+  @Override
+  public Inventory inventory(InventoryQuery query, NodeId node) {
+    return new InventoryReader(api, local).read(query, node);
   }
 
   @Override

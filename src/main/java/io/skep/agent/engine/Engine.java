@@ -1,5 +1,8 @@
 package io.skep.agent.engine;
 
+import io.skep.model.NodeId;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
@@ -118,6 +121,11 @@ public interface Engine {
 
   /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
   boolean isRemoteVolume(String name);
+
+  /** Returns what the host of this node has. An engine without a disk lacks no path. */
+  default Inventory inventory(InventoryQuery query, NodeId node) {
+    return new Inventory(List.of(), query.paths(), List.of(), List.of());
+  }
 
   /** Returns what a running container uses; empty if that is not known. */
   default Optional<ContainerUsage> usage(String container) {

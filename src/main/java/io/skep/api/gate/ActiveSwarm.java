@@ -8,6 +8,7 @@ import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.model.IdSource;
 import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
+import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.TaskLogs;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
@@ -27,7 +28,8 @@ public record ActiveSwarm(
     IdSource ids,
     SecretDrivers secretDrivers,
     Questions questions,
-    Optional<LastOutput> output) {
+    Optional<LastOutput> output,
+    AgentQuestions agents) {
   /** A manager with the default limits, which keeps no output of tasks. */
   public ActiveSwarm(
       LiveView view,
@@ -53,7 +55,8 @@ public record ActiveSwarm(
         ids,
         SecretDrivers.NONE,
         new Questions(Limits.DEFAULT),
-        Optional.empty());
+        Optional.empty(),
+        AgentQuestions.NONE);
   }
 
   /** The limits of this manager. */

@@ -173,7 +173,8 @@ public final class SwarmManager implements AutoCloseable {
             ids,
             outside.secretDrivers(),
             new Questions(Limits.of(context.settings().all())),
-            Optional.of(history.output()));
+            Optional.of(history.output()),
+            leader.agentQuestions());
     this.routes =
         new ManagerRoutes(context, node, system, ids, readers)
             .all(links, route, gate, tunnels, requests, history.output());

@@ -13,7 +13,10 @@ import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;
+import io.skep.model.NodeId;
 import io.skep.model.Release;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
@@ -133,6 +136,11 @@ final class CertifiedEngine implements Engine {
   @Override
   public Confinement confinement() {
     return engine.confinement();
+  }
+
+  @Override
+  public Inventory inventory(InventoryQuery query, NodeId node) {
+    return engine.inventory(query, node);
   }
 
   @Override

@@ -1,0 +1,146 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.HostListeners;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.NodeId;
+import io.skep.model.inventory.BoundPort;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Asks the engine what its host has.
+ *
+ * @param local whether the engine runs on the daemon's host
+ */
+record InventoryReader(EngineApi api, boolean local) {
+  private static final String COMPOSE = "com.docker.compose.";
+  private static final String NO_IMAGE = "sha256:" + "0".repeat(64);
+
+  Inventory read(InventoryQuery query, NodeId node) {
+    List<FoundContainer> containers = new ArrayList<>();
+    Set<String> published = new HashSet<>();
+    for (JsonNode listed : api.get("/containers/json", QueryString.of("all", 1))) {
+      FoundContainer container = container(listed, listed);
+      container.ports().forEach(port -> published.add(port.port()));
+      boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
+      if (isTask && container.project().isEmpty()
+          ? query.services().contains(container.service())
+          : query.concerns(container)) {
+        if (containers.size() == Inventory.MOST_CONTAINERS) {
+          throw EngineException.refused(
+              "more than " + Inventory.MOST_CONTAINERS + " of its containers are concerned");
+        }
+        api.find("/containers/" + container.id() + "/json")
+            .ifPresent(inspected -> containers.add(container(listed, inspected)));
+      }
+    }
+    containers.sort(Comparator.comparing(FoundContainer::name));
+    return new Inventory(
+        query.volumes().stream().flatMap(name -> volume(name).stream()).toList(),
+        query.paths().stream().filter(this::exists).toList(),
+        containers,
+        (local && !query.ports().isEmpty() ? HostListeners.all() : List.<BoundPort>of())
+            .stream()
+                .filter(it -> query.ports().contains(it.port()) && !published.contains(it.port()))
+                .toList());
+  }
+
+  private Optional<Inventory.Volume> volume(String name) {
+    // Only other drivers allow other names.
+    return !name.matches("\\w[\\w.-]*")
+        ? Optional.of(new Inventory.Volume(name, true, ""))
+        : api.find("/volumes/" + name)
+            .map(
+                volume ->
+                    new Inventory.Volume(
+                        name,
+                        VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""),
+                        volume.path("Labels").path(COMPOSE + "project").asText()));
+  }
+
+  /**
+   * The daemon's unit or container hides much of the host's files, so the engine must look. It
+   * checks a new container's bind mounts before its image, and so creates nothing here.
+   */
+  private boolean exists(String path) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("Image", NO_IMAGE);
+    body.withArray("/HostConfig/Mounts")
+        .addObject()
+        .put("Type", "bind")
+        .put("Source", path)
+        .put("Target", "/probe");
+    try {
+      api.post("/containers/create", QueryString.NONE, body);
+      return true;
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return !e.words().matches("(?s).*(source path does not exist|not a directory).*");
+    }
+  }
+
+  /** Only an inspection has the restart policy, and the image's name after its tag has moved. */
+  private static FoundContainer container(JsonNode listed, JsonNode inspected) {
+    JsonNode labels = listed.path("Labels");
+    String name = ContainerReader.named(listed).name();
+    // An image that Compose has built passes its project's labels on to every container.
+    boolean isOfProject =
+        labels.path(COMPOSE + "oneoff").asText().equals("False")
+            && !name.equals(labels.path(TaskLabels.TASK_NAME).asText());
+    String slot =
+        isOfProject
+            ? labels.path(COMPOSE + "container-number").asText()
+            : name.replaceFirst(".*\\.(\\d+)\\.\\w+$", "$1");
+    JsonNode policy = inspected.at("/HostConfig/RestartPolicy");
+    long retries = policy.path("MaximumRetryCount").asLong();
+    return new FoundContainer(
+        listed.path("Id").asText(),
+        name,
+        inspected.at("/Config/Image").asText(),
+        ContainerReader.named(listed).running(),
+        policy.path("Name").asText().replaceFirst("^$", "no") + (retries > 0 ? ":" + retries : ""),
+        isOfProject ? labels.path(COMPOSE + "project").asText() : "",
+        isOfProject ? labels.path(COMPOSE + "project.working_dir").asText() : "",
+        labels.path(isOfProject ? COMPOSE + "service" : TaskLabels.SERVICE_ID).asText(),
+        slot.matches("\\d{1,9}") ? Long.parseLong(slot) : 0,
+        mounts(listed),
+        listed
+            .path("Ports")
+            .valueStream()
+            .filter(port -> port.has("PublicPort"))
+            .map(
+                port ->
+                    new BoundPort(
+                        port.path("PublicPort").asText() + "/" + port.path("Type").asText(),
+                        port.path("IP").asText().replaceFirst("^(0\\.0\\.0\\.0|::)$", "")))
+            .distinct()
+            .toList());
+  }
+
+  /** Returns the volumes and host paths of a listed container. */
+  static List<FoundContainer.Mounted> mounts(JsonNode listed) {
+    return listed
+        .path("Mounts")
+        .valueStream()
+        .filter(mount -> mount.path("Type").asText().matches("volume|bind"))
+        .map(
+            mount ->
+                new FoundContainer.Mounted(
+                    mount.path(mount.hasNonNull("Name") ? "Name" : "Source").asText(),
+                    mount.path("Destination").asText(),
+                    mount.path("RW").asBoolean()))
+        .sorted(Comparator.comparing(FoundContainer.Mounted::target))
+        .toList();
+  }
+}

@@ -1,0 +1,53 @@
+package io.skep.agent.engine;
+
+import io.skep.model.inventory.BoundPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads from the kernel's tables at which ports the programs of this host listen. */
+public final class HostListeners {
+  private static final String LISTENS = "0A";
+  private static final String UNCONNECTED = "07";
+
+  private HostListeners() {}
+
+  /** Returns the ports of TCP and UDP. */
+  public static List<BoundPort> all() {
+    List<BoundPort> all = new ArrayList<>();
+    for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
+      try {
+        for (String line : Files.readAllLines(Path.of("/proc/self/net", table))) {
+          parse(line, table.substring(0, 3)).ifPresent(all::add);
+        }
+      } catch (IOException e) {
+        // The host has no IPv6.
+      }
+    }
+    return all.stream().distinct().toList();
+  }
+
+  /** Reads a line such as {@code 0: 0100007F:0050 00000000:0000 0A ...}. */
+  static Optional<BoundPort> parse(String line, String protocol) throws UnknownHostException {
+    String[] words = line.strip().split("[\\s:]+", -1);
+    if (words.length < 6 || !words[5].equals(protocol.equals("tcp") ? LISTENS : UNCONNECTED)) {
+      return Optional.empty();
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(words[1].length() / 2).order(ByteOrder.nativeOrder());
+    for (int at = 0; at < words[1].length(); at += 8) {
+      bytes.putInt(Integer.parseUnsignedInt(words[1].substring(at, at + 8), 16));
+    }
+    InetAddress address = InetAddress.getByAddress(bytes.array());
+    return Optional.of(
+        new BoundPort(
+            Integer.parseInt(words[2], 16) + "/" + protocol,
+            address.isAnyLocalAddress() ? "" : address.getHostAddress()));
+  }
+}

@@ -1,0 +1,109 @@
+package io.skep.api.inventory;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.entity.node.Node;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.inventory.Inventories;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Asks all nodes what they have. Any manager may; the leader has the sessions. The caller must have
+ * checked that its client may know the answers.
+ */
+public record NodeInventories(Gate gate) {
+  private static final String PATH = InternalRequest.PREFIX + "inventory";
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  /** By the ids of the nodes; one that is too old to be asked has none. */
+  private record Answers(Map<String, AgentAnswer> nodes) {}
+
+  /** Adds the route at which other managers ask the leader. */
+  public void addTo(Router.Builder routes) {
+    routes.post(PATH, gate.leading(this::askAgents));
+  }
+
+  /**
+   * Returns the answers. Fails with {@link ApiException} if the query is too large, or if there is
+   * no leader.
+   */
+  public CompletionStage<Inventories> ask(Principal principal, InventoryQuery query) {
+    if (query.asksNothing()) {
+      return CompletableFuture.completedStage(Inventories.NONE);
+    }
+    if (query.excess().isPresent()) {
+      return CompletableFuture.failedStage(new ApiException(400, query.excess().get()));
+    }
+    Set<NodeId> nodes = Set.copyOf(gate.manager().view().current().nodes().keySet());
+    return InternalRequest.ask(gate, principal, PATH, query, this::askAgents, Answers.class)
+        .exceptionally(
+            failure -> {
+              if (failure.getCause() instanceof ApiException refusal && refusal.status() == 404) {
+                return new Answers(Map.of()); // The leader runs an earlier release.
+              }
+              throw failure instanceof CompletionException it
+                  ? it
+                  : new CompletionException(failure);
+            })
+        .thenApply(answers -> sorted(nodes, answers));
+  }
+
+  private static Inventories sorted(Set<NodeId> nodes, Answers answers) {
+    Map<NodeId, Inventory> found = new HashMap<>();
+    Map<NodeId, String> silent = new HashMap<>();
+    Set<NodeId> old = new HashSet<>();
+    for (NodeId node : nodes) {
+      switch (answers.nodes().get(node.value())) {
+        case AgentAnswer.Found(Inventory inventory) -> found.put(node, inventory);
+        case AgentAnswer.Unable(String reason) -> silent.put(node, reason);
+        case null, default -> old.add(node);
+      }
+    }
+    return new Inventories(found, silent, old);
+  }
+
+  private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
+    AgentQuestion question =
+        new AgentQuestion.ReadInventory(InternalRequest.read(request, InventoryQuery.class));
+    SwarmView view = gate.manager().view().current();
+    Map<String, AgentAnswer> answers = new ConcurrentHashMap<>();
+    return CompletableFuture.allOf(
+            view.nodes().entrySet().stream()
+                .filter(node -> node.getValue().value().release().supports(Feature.INVENTORY))
+                .map(
+                    node ->
+                        askAgent(node.getKey(), node.getValue().value(), question)
+                            .thenAccept(answer -> answers.put(node.getKey().value(), answer))
+                            .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
+  }
+
+  private CompletionStage<AgentAnswer> askAgent(NodeId id, Node node, AgentQuestion question) {
+    return node.isDown()
+        ? CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"))
+        : gate.manager()
+            .agents()
+            .ask(id, question, PATIENCE)
+            .thenApply(answer -> answer.orElse(new AgentAnswer.Unable("it does not answer")));
+  }
+}

@@ -1,0 +1,46 @@
+package io.skep.model.inventory;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a node has of the things in an {@link InventoryQuery}.
+ *
+ * @param paths those that exist
+ * @param containers those that are no tasks of this node, and those of the services asked for
+ * @param listeners the ports at which programs of the host listen, except for its tasks
+ */
+public record Inventory(
+    List<Volume> volumes,
+    List<String> paths,
+    List<FoundContainer> containers,
+    List<BoundPort> listeners) {
+  /** With more containers than this, a node refuses to answer, as a part would mislead. */
+  public static final int MOST_CONTAINERS = 1_000;
+
+  /**
+   * A volume that exists.
+   *
+   * @param remote whether its data are elsewhere than on the node's disk
+   * @param project the Compose project that has created it; empty if none has
+   */
+  public record Volume(String name, boolean remote, String project) {}
+
+  /** Copies the lists. */
+  public Inventory {
+    volumes = List.copyOf(volumes);
+    paths = List.copyOf(paths);
+    containers = List.copyOf(containers);
+    listeners = List.copyOf(listeners);
+  }
+
+  /** Returns the volume with this name. */
+  public Optional<Volume> volume(String name) {
+    return volumes.stream().filter(each -> each.name().equals(name)).findFirst();
+  }
+
+  /** Whether a volume with this name exists, or this path. */
+  public boolean has(String source) {
+    return paths.contains(source) || volume(source).isPresent();
+  }
+}
