@@ -1,20 +1,38 @@
 package io.skep.compose;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The stack that a Compose model describes.
  *
  * @param warnings one line for each key that has no effect, or another than its author may expect
  */
-public record ComposeStack(StackSpec spec, List<String> warnings) {
+public record ComposeStack(StackSpec spec, List<String> warnings, StackReading reading) {
   /** Copies the list. */
   public ComposeStack {
     warnings = List.copyOf(warnings);
+  }
+
+  /** Converts the model of a new stack. */
+  public static ComposeStack of(String stack, JsonNode body) {
+    return of(stack, body, DeployedStack.NONE);
   }
 
   /**
@@ -24,20 +42,21 @@ public record ComposeStack(StackSpec spec, List<String> warnings) {
    *     and contents in base64 as {@code secrets} and {@code configs}, by their keys in the model
    * @throws ComposeRefused with all problems
    */
-  public static ComposeStack of(String stack, JsonNode body) {
+  public static ComposeStack of(String stack, JsonNode body, DeployedStack deployed) {
     Findings findings = new Findings();
     checkEnvelope(stack, body, findings);
-    findings.throwIfRefused();
+    findings.throwIfRefused(null);
     Value model = new Value(body.path("compose"), findings);
     model.get("name").text();
     model.get("version").text();
-    FileFormat format =
-        switch (model.get(FileFormat.KEY).oneOf("stack", "compose")) {
-          case null -> FileFormat.evidentIn(body.path("compose"));
-          case "stack" -> FileFormat.STACK;
-          default -> FileFormat.COMPOSE;
-        };
-    Project project = new Project(stack, model, format);
+    FormatChoice choice =
+        FormatChoice.of(
+            body,
+            Optional.ofNullable(model.get(FileFormat.KEY).oneOf("stack", "compose"))
+                .flatMap(FileFormat::named),
+            deployed,
+            () -> runsAsEarlier(stack, body.path("compose"), deployed));
+    Project project = new Project(stack, model, choice.format(), deployed);
     Networks networks = new Networks(project);
     StackSpec spec =
         new StackSpec(
@@ -48,11 +67,58 @@ public record ComposeStack(StackSpec spec, List<String> warnings) {
             Payloads.declared(project, "configs", body.path("configs")),
             ClusterVolumes.declared(project));
     model.forEachUnread(UnsupportedKeys::report);
-    findings.throwIfRefused();
-    return new ComposeStack(spec, findings.warnings());
+    StackReading reading =
+        new StackReading(choice.format().word(), choice.reason(), findings.harmless());
+    findings.throwIfRefused(reading);
+    return new ComposeStack(spec, findings.warnings(), reading);
+  }
+
+  /** Whether a deployed service has something that a stack file would not have given it. */
+  private static boolean runsAsEarlier(String stack, JsonNode model, DeployedStack deployed) {
+    Function<FileFormat, List<StackService>> read =
+        format -> {
+          Project project = new Project(stack, new Value(model, new Findings()), format, deployed);
+          return new Services(project, new Networks(project)).read();
+        };
+    List<StackService> earlier = read.apply(FileFormat.EARLIER_COMPOSE);
+    List<StackService> plain = read.apply(FileFormat.STACK);
+    return IntStream.range(0, earlier.size())
+        .anyMatch(
+            i ->
+                Stream.ofNullable(deployed.services().get(earlier.get(i).name()))
+                    .flatMap(present -> traits(present).stream())
+                    .filter(traits(earlier.get(i).spec())::contains)
+                    .anyMatch(trait -> !traits(plain.get(i).spec()).contains(trait)));
+  }
+
+  /** Describes the parts of a spec in which those two formats differ. */
+  private static List<String> traits(ServiceSpec spec) {
+    TaskSpec task = requireNonNull(spec.taskTemplate());
+    ContainerSpec container = task.containerSpec();
+    RestartPolicy restart = task.restartPolicy();
+    return container == null
+        ? List.of()
+        : List.of(
+            "command " + container.command(),
+            "mounts " + Objects.requireNonNullElse(container.mounts(), List.of()).size(),
+            "privileges " + container.privileges(),
+            "score " + container.oomScoreAdj(),
+            "restart " + (restart == null ? "" : restart.condition()),
+            "aliases "
+                + Stream.ofNullable(task.networks())
+                    .flatMap(List::stream)
+                    .anyMatch(network -> network.aliases() != null));
   }
 
   private static void checkEnvelope(String stack, JsonNode body, Findings findings) {
+    JsonNode asked = body.path(FormatChoice.FIELD);
+    if (body.hasNonNull(FormatChoice.FIELD)
+        && !(asked.isTextual() && asked.asText().matches("|compose|stack"))) {
+      findings.refuse(
+          FormatChoice.FIELD,
+          (asked.isTextual() ? PlainText.quoted(asked.asText()) : type(asked))
+              + " (expected: compose or stack)");
+    }
     if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}")) {
       findings.refuse(
           "stack name",

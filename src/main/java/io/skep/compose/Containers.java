@@ -26,7 +26,7 @@ final class Containers {
     List<String> command = service.get("command").texts();
     // A spec cannot have an empty entrypoint, but the command can take its place.
     boolean cleared = service.get("entrypoint").isList() && entrypoint.isEmpty();
-    if (cleared && project.format() == FileFormat.COMPOSE && !command.isEmpty()) {
+    if (cleared && project.format() != FileFormat.STACK && !command.isEmpty()) {
       entrypoint = command;
       command = List.of();
     } else if (cleared) {

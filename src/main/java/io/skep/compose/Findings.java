@@ -1,6 +1,7 @@
 package io.skep.compose;
 
 import io.skep.model.display.PlainText;
+import io.skep.model.stack.StackReading;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -8,16 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The warnings and problems of one model. */
 final class Findings {
   private static final int MOST = 500;
 
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private final Map<String, String> problems = new LinkedHashMap<>();
 
   void warn(String path, String text) {
     warnings.add(path + ": " + text);
+  }
+
+  /** Adds a warning about something that does not change what a service does. */
+  void note(String path, String text) {
+    notes.add(path + ": " + text);
   }
 
   /** Keeps the first problem of a key, since further ones follow from it. */
@@ -25,13 +33,18 @@ final class Findings {
     problems.putIfAbsent(path, path + ": " + text);
   }
 
+  /** Returns all warnings, the harmless ones last. */
   List<String> warnings() {
-    return lines(warnings);
+    return Stream.concat(lines(warnings).stream(), lines(notes).stream()).toList();
   }
 
-  void throwIfRefused() {
+  Set<String> harmless() {
+    return Set.copyOf(lines(notes));
+  }
+
+  void throwIfRefused(@Nullable StackReading reading) {
     if (!problems.isEmpty()) {
-      throw new ComposeRefused(lines(problems.values()));
+      throw new ComposeRefused(lines(problems.values()), reading);
     }
   }
 

@@ -5,7 +5,7 @@ import io.skep.model.stack.StackSpec;
 import java.util.Map;
 
 /** A model, and the stack that it is read for. */
-record Project(String stack, Value model, FileFormat format) {
+record Project(String stack, Value model, FileFormat format, DeployedStack deployed) {
   String scoped(String key) {
     return stack + "_" + key;
   }
@@ -39,11 +39,8 @@ record Project(String stack, Value model, FileFormat format) {
   /** Whether to honour a key that {@code docker stack deploy} passes over; warns if not. */
   boolean honours(Value value) {
     if (format == FileFormat.STACK && !value.isBlank()) {
-      value.ignore(
-          "docker stack deploy does the same; to honour it, add \""
-              + FileFormat.KEY
-              + ": compose\" to the file");
+      value.ignore("docker stack deploy does the same; --read-as compose honours it");
     }
-    return format == FileFormat.COMPOSE && !value.isBlank();
+    return format != FileFormat.STACK && !value.isBlank();
   }
 }

@@ -56,6 +56,9 @@ final class Services {
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
     labels.put(StackSpec.IMAGE, service.get("image").required("an image that the nodes can pull"));
+    if (project.format() == FileFormat.COMPOSE) {
+      labels.put(FileFormat.LABEL, FileFormat.COMPOSE.word());
+    }
     List<PortConfig> published = ports.read(service.get("ports"), labels);
     TaskSpec task =
         new TaskSpec(

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -219,15 +220,30 @@ final class Value {
     findings.refuse(path, found + " (expected: " + expected + ")");
   }
 
+  /** Warns of a change in behaviour. Plans group equal texts, so leave the path out of it. */
   void warn(String text) {
     findings.warn(path, text);
   }
 
+  /** Like {@link #warn}, for what does not change what a service does. Plans show it last. */
+  void note(String text) {
+    findings.note(path, text);
+  }
+
   /** Warns that this value has no effect, if there is one. */
   void ignore(String reason) {
+    ignore(reason, this::warn);
+  }
+
+  /** Like {@link #ignore}, for a value without which a service does the same. */
+  void ignoreHarmless(String reason) {
+    ignore(reason, this::note);
+  }
+
+  private void ignore(String reason, Consumer<String> report) {
     skip();
     if (isSet()) {
-      warn((isMapping() ? "" : shown() + " is ") + "ignored: " + reason);
+      report.accept((isMapping() ? "" : shown() + " is ") + "ignored: " + reason);
     }
   }
 

@@ -67,9 +67,9 @@ final class ComposeStackTest {
         "depends_on: [web]",
         "depends_on: {none: null}"
       })
-  void namesWhatHasNoEffect(String key) throws IOException {
-    assertThat(web(key).spec()).isEqualTo(web("x-note: a").spec());
-    assertThat(web(key).warnings())
+  void namesWhatHasNoEffectInAStackFile(String key) throws IOException {
+    assertThat(stackFile(key).spec()).isEqualTo(stackFile("x-note: a").spec());
+    assertThat(stackFile(key).warnings())
         .singleElement()
         .asString()
         .startsWith("services.web." + key.split(":", 2)[0])
@@ -255,6 +255,10 @@ final class ComposeStackTest {
 
   private static ComposeStack web(String keys) throws IOException {
     return of("{services: {web: {image: a, " + keys + "}}}");
+  }
+
+  private static ComposeStack stackFile(String keys) throws IOException {
+    return of("{x-skep-format: stack, services: {web: {image: a, " + keys + "}}}");
   }
 
   private static ComposeStack of(String model) throws IOException {

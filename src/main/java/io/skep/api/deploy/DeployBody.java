@@ -25,6 +25,7 @@ record DeployBody(JsonNode json) {
       with(
           OF_UNDO,
           "compose",
+          "readAs",
           "secrets",
           "configs",
           "registryAuth",

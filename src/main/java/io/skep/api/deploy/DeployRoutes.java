@@ -149,8 +149,7 @@ public final class DeployRoutes {
       throw new ApiException(
           400, "nothing was changed: " + String.join("; ", planned.outcome().refusals()));
     }
-    ObjectNode answer = Json.object();
-    planned.draft().warnings().forEach(answer.putArray("warnings")::add);
+    ObjectNode answer = new DraftJson(planned.draft(), Masking.ON).addRemarks(Json.object());
     if (!planned.draft().changes().any()) {
       return CompletableFuture.completedStage(ApiResponse.json(200, answer));
     }

@@ -15,13 +15,17 @@ import io.skep.model.LeftData;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.Dependency;
+import io.skep.model.stack.StackReading;
+import io.skep.model.stack.WarningGroup;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,9 +66,31 @@ public record DraftJson(Draft draft, Masking masking) {
     draft.changes().services().stream()
         .filter(step -> step.changes() || draft.view().service(step.id()).isPresent())
         .forEach(step -> service(services.addObject(), step, outcome));
-    draft.warnings().forEach(json.putArray("warnings")::add);
+    addRemarks(json);
     outcome.refusals().forEach(json.putArray("refusals")::add);
     return json.put("whole", outcome.whole());
+  }
+
+  /** Adds how the files were read, and the warnings. */
+  ObjectNode addRemarks(ObjectNode json) {
+    StackReading reading = draft.reading();
+    if (reading != null) {
+      json.put("readAs", reading.format()).put("readAsReason", reading.reason());
+    }
+    Set<String> harmless = reading == null ? Set.of() : reading.harmless();
+    draft.warnings().stream()
+        .sorted(Comparator.comparing(harmless::contains))
+        .forEach(json.putArray("warnings")::add);
+    ArrayNode groups = json.putArray("warningGroups");
+    for (WarningGroup group : WarningGroup.of(draft.warnings(), harmless)) {
+      ObjectNode each =
+          groups
+              .addObject()
+              .put("text", group.text())
+              .put("changesBehaviour", group.changesBehaviour());
+      group.subjects().forEach(each.putArray("subjects")::add);
+    }
+    return json;
   }
 
   private ArrayNode objects() {

@@ -45,7 +45,7 @@ public final class Drafts {
     DeploymentSpec spec = body.spec(name, null);
     StackOptions options = body.options();
     try {
-      ComposeStack stack = ComposeStack.of(name, json);
+      ComposeStack stack = ComposeStack.of(name, json, DeployedStacks.in(view, name));
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
@@ -58,7 +58,13 @@ public final class Drafts {
       }
       warnings.addAll(draft.warnings());
       return new Draft(
-          spec, draft.changes(), draft.view(), draft.compared(), warnings, draft.problems());
+          spec.readAs(stack.reading().format()),
+          draft.changes(),
+          draft.view(),
+          draft.compared(),
+          warnings,
+          draft.problems(),
+          stack.reading());
     } catch (ComposeRefused refused) {
       return new Draft(
           spec,
@@ -66,7 +72,8 @@ public final class Drafts {
           view,
           List.of(),
           List.of(),
-          refused.problems());
+          refused.problems(),
+          refused.reading().orElse(null));
     }
   }
 

@@ -1,15 +1,19 @@
 package io.skep.cli.compose;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
+import io.skep.compose.FileFormat;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** The options of a command that reads Compose files. */
@@ -36,6 +40,14 @@ public final class ComposeOptions {
   private List<String> profiles = new ArrayList<>();
 
   @Option(
+      names = "--read-as",
+      paramLabel = "FORMAT",
+      description =
+          "Whose meaning the files have: compose or stack. Default: as the stack was deployed;"
+              + " for a new one compose, unless the files are written for Swarm.")
+  private String readAs = "";
+
+  @Option(
       names = "--with-registry-auth",
       description = "Send your registry logins, so that the nodes can pull private images.")
   private boolean withRegistryAuth;
@@ -44,19 +56,29 @@ public final class ComposeOptions {
    * Returns the model as {@code compose}, the contents of {@code secrets} and {@code configs} by
    * key, and, if asked for, {@code registryAuth} by image.
    *
+   * @param services lists the stack's services that are deployed; called only if that matters
    * @param warn gets single lines without control characters
    * @throws CommandFailed if the files cannot be read, or no tool for that is installed
    */
-  public ObjectNode read(String stack, Consumer<String> warn) {
-    return read(stack, warn, Shell.current());
+  public ObjectNode read(String stack, Supplier<JsonNode> services, Consumer<String> warn) {
+    return read(stack, services, warn, Shell.current());
   }
 
-  ObjectNode read(String stack, Consumer<String> warn, Shell shell) {
+  ObjectNode read(String stack, Supplier<JsonNode> services, Consumer<String> warn, Shell shell) {
+    if (!readAs.matches("|compose|stack")) {
+      throw new CommandFailed(
+          "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
+    }
     Set<String> warnings = new LinkedHashSet<>();
     try (Sources sources = new Sources()) {
       try {
         sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
-        ObjectNode body = new ComposeReader(shell, sources, warnings::add).read(stack, profiles);
+        ObjectNode body =
+            new ComposeReader(shell, sources, warnings::add)
+                .read(stack, profiles, () -> format(sources.survey(), services));
+        if (!readAs.isEmpty()) {
+          body.put("readAs", readAs);
+        }
         if (withRegistryAuth) {
           body.set(
               "registryAuth", new RegistryLogins(shell, warnings::add).of(body.path("compose")));
@@ -70,5 +92,22 @@ public final class ComposeOptions {
     } catch (IOException e) {
       throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
     }
+  }
+
+  /** Returns the format that is settled before the files are read, which chooses the tool. */
+  private Optional<FileFormat> format(Survey survey, Supplier<JsonNode> services) {
+    return FileFormat.named(readAs)
+        .or(() -> FileFormat.named(survey.declaredFormat()))
+        .or(
+            () ->
+                Optional.of(services.get())
+                    .filter(all -> !all.isEmpty())
+                    .map(
+                        all ->
+                            all.valueStream()
+                                    .map(each -> each.at("/Spec/Labels").path(FileFormat.LABEL))
+                                    .anyMatch(word -> word.asText().equals("compose"))
+                                ? FileFormat.COMPOSE
+                                : FileFormat.STACK));
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.compose.FileFormat;
+import io.skep.compose.FormatSigns;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Chooses between the tools. They merge, interpolate and order differently, so the reading of
- * {@code docker stack config} counts wherever it takes the files, and Compose reads all others.
+ * Chooses between the tools. They merge, interpolate and order differently, so {@code docker stack
+ * config} reads stack files wherever it takes them, and Compose reads all others.
  */
 final class ComposeReader {
   /** Variables that would change how the Docker CLI itself runs. */
@@ -39,7 +41,8 @@ final class ComposeReader {
     this.compose = ComposeTool.find(shell, sources);
   }
 
-  ObjectNode read(String stack, List<String> named) throws IOException {
+  ObjectNode read(String stack, List<String> named, Supplier<Optional<FileFormat>> settled)
+      throws IOException {
     Map<String, String> variables =
         compose.isPresent() ? compose.get().variables(stack) : plainVariables();
     variables.keySet().removeAll(shell.variables().keySet());
@@ -52,7 +55,8 @@ final class ComposeReader {
                 .toList()
             : named;
     ObjectNode model =
-        (ObjectNode) YamlTree.withTexts(model(stack, profiles, variables), sources::original);
+        (ObjectNode)
+            YamlTree.withTexts(model(stack, profiles, variables, settled.get()), sources::original);
     model.put("name", stack);
     if (!sources.survey().declaredFormat().isEmpty()) {
       model.put(FileFormat.KEY, sources.survey().declaredFormat());
@@ -71,13 +75,19 @@ final class ComposeReader {
     return body;
   }
 
-  private ObjectNode model(String stack, List<String> profiles, Map<String, String> variables)
+  private ObjectNode model(
+      String stack,
+      List<String> profiles,
+      Map<String, String> variables,
+      Optional<FileFormat> settled)
       throws IOException {
     Survey survey = sources.survey();
-    if (survey.needsCompose() || survey.declaredFormat().equals(FileFormat.COMPOSE.word())) {
-      return required("only Compose can read these files")
-          .model(stack, profiles, warn)
-          .put(FileFormat.KEY, FileFormat.COMPOSE.word());
+    boolean asCompose = settled.equals(Optional.of(FileFormat.COMPOSE));
+    if (survey.needsCompose()) {
+      return onlyByCompose("only Compose can read these files", stack, profiles, settled);
+    }
+    if (asCompose && compose.isPresent()) {
+      return compose.get().model(stack, profiles, warn);
     }
     Map<String, String> passed = new HashMap<>(variables);
     for (String name :
@@ -95,14 +105,18 @@ final class ComposeReader {
       return required("no tool for Compose files is on the PATH").model(stack, profiles, warn);
     }
     if (!config.get().succeeded()) {
-      return required(config.get().failure())
-          .model(stack, profiles, warn)
-          .put(FileFormat.KEY, FileFormat.COMPOSE.word());
+      return onlyByCompose(config.get().failure(), stack, profiles, settled);
     }
     JsonNode composed = secondReading(stack, profiles);
     ObjectNode model = config.get().model(composed);
-    keepEmpty(model, composed, variables.keySet());
     ClusterSpecs.restore(survey.volumes(), model);
+    String takenBy = compose.isPresent() && !composed.isObject() ? "stack" : "both";
+    if (asCompose
+        || (settled.isEmpty() && takenBy.equals("both") && FormatSigns.ofSwarm(model).isEmpty())) {
+      return (composed instanceof ObjectNode read ? read : withoutCompose(model))
+          .put(FormatSigns.TAKEN_BY, takenBy);
+    }
+    keepEmpty(model, composed, variables.keySet());
     if (composed.isObject() && !compose.orElseThrow().legacy()) {
       Disagreements.report(model, composed, warn);
     } else {
@@ -110,7 +124,34 @@ final class ComposeReader {
           .lostInStacks()
           .forEach(path -> warn.accept(path + ": ignored, as by docker stack deploy"));
     }
-    return model.put(FileFormat.KEY, FileFormat.STACK.word());
+    return model.put(FormatSigns.TAKEN_BY, takenBy);
+  }
+
+  private ObjectNode onlyByCompose(
+      String reason, String stack, List<String> profiles, Optional<FileFormat> settled)
+      throws IOException {
+    ObjectNode model = required(reason).model(stack, profiles, warn);
+    if (settled.equals(Optional.of(FileFormat.STACK))) {
+      sources
+          .survey()
+          .intricateEnvFiles()
+          .forEach(place -> warn.accept(place + ": Compose interprets its quotes, $ and #"));
+    }
+    return model.put(FormatSigns.TAKEN_BY, "compose");
+  }
+
+  /** The Docker CLI stands in for Compose where the two are known to agree. */
+  private ObjectNode withoutCompose(ObjectNode model) throws IOException {
+    Survey survey = sources.survey();
+    Optional<String> doubt =
+        Stream.of(survey.intricateEnvFiles(), survey.lostInStacks())
+            .flatMap(Set::stream)
+            .findFirst()
+            .or(() -> Optional.of("several files").filter(_ -> sources.composeFiles().size() > 1));
+    if (doubt.isPresent()) {
+      throw missing("without --read-as stack, only Compose can read " + doubt.get());
+    }
+    return model;
   }
 
   private JsonNode secondReading(String stack, List<String> profiles) {

@@ -1,7 +1,6 @@
 package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.compose.FileFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +39,7 @@ final class Disagreements {
       warn.accept(
           String.join(", ", paths)
               + ": read as by docker stack deploy, which differs from Compose here;"
-              + " for Compose's reading, add \"%s: compose\" to the file"
-                  .formatted(FileFormat.KEY));
+              + " --read-as compose changes that");
     }
   }
 

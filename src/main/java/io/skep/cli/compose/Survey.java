@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,10 +24,13 @@ import java.util.stream.Stream;
 final class Survey {
   private static final Pattern VARIABLE = Pattern.compile("\\$(\\{[^}]*}+|\\w+)");
   private static final Pattern NESTED_VARIABLE = Pattern.compile("\\$\\{[^}\"]*\\$[{\\w]");
+  private static final Pattern INTERPRETED =
+      Pattern.compile("\\s*[^#=\\s][^=]*=([\\s\"'].*|.*(\\$|\\s#).*|.*\\s)");
 
   private final Map<Path, String> texts = new LinkedHashMap<>();
   private final Set<String> absolute = new TreeSet<>();
   private final Set<String> lostInStacks = new TreeSet<>();
+  private final Set<String> intricate = new TreeSet<>();
   private final Map<String, JsonNode> volumes = new TreeMap<>();
   private String declaredFormat = "";
   private boolean needsCompose;
@@ -54,6 +58,11 @@ final class Survey {
   /** Returns the paths of what {@code docker stack config} leaves out without a word. */
   Set<String> lostInStacks() {
     return lostInStacks;
+  }
+
+  /** Returns the first line of each {@code env_file} that the Docker CLI takes too literally. */
+  Set<String> intricateEnvFiles() {
+    return intricate;
   }
 
   /** Returns the last declaration of each top-level volume, as it is written. */
@@ -132,7 +141,13 @@ final class Survey {
 
   private void followEnv(JsonNode reference, Path directory) throws IOException {
     for (Path file : files(reference, directory)) {
-      texts.putIfAbsent(file, EnvText.read(file));
+      String text = EnvText.read(file);
+      texts.putIfAbsent(file, text);
+      List<String> lines = text.lines().toList();
+      IntStream.range(0, lines.size())
+          .filter(i -> INTERPRETED.matcher(lines.get(i)).matches())
+          .limit(1)
+          .forEach(i -> intricate.add("line " + (i + 1) + " of " + file));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skep.cli.deploy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -8,6 +9,7 @@ import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.RolloutOptions.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.stack.StackSpec;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -88,6 +90,19 @@ public final class DeployCommand implements Callable<Integer> {
         dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
   }
 
+  private JsonNode deployedServices() {
+    String filters = "{\"label\":[\"" + StackSpec.NAMESPACE + "=" + stack + "\"]}";
+    try (ApiClient client = api.connect()) {
+      return client.get("/services?filters=" + UrlText.encode(filters));
+    } catch (CommandFailed failure) {
+      // One who may read no service can deploy only a new stack.
+      if (failure.status() == 403) {
+        return ApiClient.JSON.createArrayNode();
+      }
+      throw failure;
+    }
+  }
+
   private ObjectNode body(Consumer<String> warn) {
     if (!Set.of("always", "changed", "never").contains(resolve)) {
       throw new CommandFailed(
@@ -99,7 +114,7 @@ public final class DeployCommand implements Callable<Integer> {
     }
     ObjectNode body =
         compose
-            .read(stack, warn)
+            .read(stack, this::deployedServices, warn)
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));

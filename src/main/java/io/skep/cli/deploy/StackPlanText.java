@@ -19,6 +19,9 @@ final class StackPlanText {
   private StackPlanText() {}
 
   static void print(PrintWriter out, JsonNode plan) {
+    if (plan.has("readAs")) {
+      out.println(reading(plan));
+    }
     if (plan.path("changes").asBoolean()) {
       out.println(
           "Plan for the stack "
@@ -41,12 +44,32 @@ final class StackPlanText {
         row(out, "keep", kept);
       }
     }
-    plan.path("warnings").forEach(each -> out.println("warning: " + each.asText()));
+    for (JsonNode group : plan.path("warningGroups")) {
+      out.println(
+          (group.path("changesBehaviour").asBoolean() ? "warning: " : "note: ")
+              + group.path("text").asText());
+    }
+    if (!plan.has("warningGroups")) { // An earlier manager has none.
+      plan.path("warnings").forEach(each -> out.println("warning: " + each.asText()));
+    }
     plan.path("refusals").forEach(each -> out.println("refused: " + each.asText()));
     ApprovalNote.print(out, plan);
     if (!plan.path("whole").asBoolean() && plan.path("refusals").isEmpty()) {
       out.println("warning: the deployment could not be predicted to its end");
     }
+  }
+
+  private static String reading(JsonNode plan) {
+    String format = plan.path("readAs").asText();
+    return "Read as %s, because %s (to change that: --read-as %s)."
+        .formatted(
+            switch (format) {
+              case "stack" -> "a stack file";
+              case "compose" -> "a Compose file";
+              default -> "a Compose file of Skep 0.3.0";
+            },
+            plan.path("readAsReason").asText(),
+            format.equals("compose") ? "stack" : "compose");
   }
 
   private static boolean isKept(JsonNode service) {

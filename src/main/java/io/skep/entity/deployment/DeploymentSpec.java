@@ -1,5 +1,6 @@
 package io.skep.entity.deployment;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.DeploymentId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutSeconds how long a task may take to become healthy
  * @param allowPending whether it goes on without tasks that no node can run
  * @param rollback whether it is taken back if it fails
+ * @param format how its files were read; null for an undo, and from Skep 0.3.0
  */
 public record DeploymentSpec(
     String stack,
@@ -21,12 +23,40 @@ public record DeploymentSpec(
     @Nullable DeploymentId undoes,
     long timeoutSeconds,
     boolean allowPending,
-    boolean rollback) {
+    boolean rollback,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String format) {
   /** Allows for the pull of a large image. */
   public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
+  /** Creates one without a format. */
+  public DeploymentSpec(
+      String stack,
+      String message,
+      String commit,
+      @Nullable DeploymentId undoes,
+      long timeoutSeconds,
+      boolean allowPending,
+      boolean rollback) {
+    this(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, null);
+  }
+
   /** Returns the same, but it goes on without tasks that no node can run. */
   public DeploymentSpec allowingPending() {
-    return new DeploymentSpec(stack, message, commit, undoes, timeoutSeconds, true, rollback);
+    return new DeploymentSpec(
+        stack, message, commit, undoes, timeoutSeconds, true, rollback, format);
+  }
+
+  /** Returns the same, with the format of its files. */
+  public DeploymentSpec readAs(String word) {
+    return new DeploymentSpec(
+        stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, word);
+  }
+
+  /** Leaves out the format, as the IDs of approvals are made from this text. */
+  @Override
+  public String toString() {
+    return ("DeploymentSpec[stack=%s, message=%s, commit=%s, undoes=%s, timeoutSeconds=%s,"
+            + " allowPending=%s, rollback=%s]")
+        .formatted(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback);
   }
 }

@@ -137,6 +137,10 @@ components:
           type: object
           additionalProperties: true
           description: the output of `docker compose config --format json`
+        readAs:
+          type: string
+          enum: [compose, stack]
+          description: "whose meaning the model has (default: as the stack was deployed, or by its keys)"
         secrets:
           type: object
           additionalProperties: { type: string }
@@ -180,7 +184,10 @@ components:
       description: The `id` of a deployment, or for a dry run its plan.
       properties:
         id: { type: string }
+        readAs: { type: string, enum: [compose, stack, compose-0.3], description: how the model was read }
+        readAsReason: { type: string }
         warnings: { type: array, items: { type: string } }
+        warningGroups: { type: array, items: { $ref: "#/components/schemas/WarningGroup" } }
         dryRun: { type: boolean }
         stack: { type: string }
         undoes: { type: string }
@@ -191,6 +198,14 @@ components:
         refusals: { type: array, items: { type: string }, description: why it would not start }
         whole: { type: boolean, description: whether it was predicted to its end }
         needsApproval: { type: boolean, description: true in a dry run if the request lacks an approval }
+    WarningGroup:
+      type: object
+      description: Warnings that say the same. Those that change behaviour come first.
+      required: [text, changesBehaviour, subjects]
+      properties:
+        text: { type: string }
+        changesBehaviour: { type: boolean }
+        subjects: { type: array, items: { type: string }, description: the keys or services }
     StackObjectPlan:
       type: object
       required: [action, kind, name]

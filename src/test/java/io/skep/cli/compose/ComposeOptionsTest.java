@@ -170,6 +170,24 @@ final class ComposeOptionsTest {
   }
 
   @Test
+  void theToolFollowsTheReading() throws IOException {
+    Workstation user = Workstation.complete(home);
+    user.write("compose.yaml", "services: {web: {image: a, env_file: web.env}}");
+    user.write("web.env", "A=\"b\"\n");
+    assertThat(container(user.stack("shop"), 0).env()).containsExactly("A=b");
+    assertThat(container(user.stack("shop", "--read-as=stack"), 0).env())
+        .containsExactly("A=\"b\"");
+
+    user.deployed.addObject();
+    assertThat(container(user.stack("shop"), 0).env()).containsExactly("A=\"b\"");
+
+    user.deployed.removeAll();
+    Files.delete(home.resolve("bin/docker-compose"));
+    assertThatThrownBy(() -> user.read("shop"))
+        .hasMessageContainingAll("--read-as stack", "line 1 of " + home + "/web.env", "install");
+  }
+
+  @Test
   void aLaterFileDecidesTheAddressOfAPort() throws IOException {
     Workstation user = Workstation.complete(home);
     user.input =
@@ -179,7 +197,11 @@ final class ComposeOptionsTest {
         "live.yaml", "services: {web: {ports: ['127.0.0.1:80:80', '81:81', '10.0.0.2:82:82']}}");
 
     assertThat(
-            user.stack("shop", "-c", "-", "-c", "live.yaml").services().getFirst().spec().labels())
+            user.stack("shop", "--read-as=stack", "-c", "-", "-c", "live.yaml")
+                .services()
+                .getFirst()
+                .spec()
+                .labels())
         .containsEntry("io.skep.publish.address.80/tcp", "127.0.0.1")
         .containsEntry("io.skep.publish.address.82/tcp", "10.0.0.2")
         .hasSize(4);

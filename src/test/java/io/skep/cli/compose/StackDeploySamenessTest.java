@@ -65,7 +65,7 @@ final class StackDeploySamenessTest {
   @Tag("exhaustive")
   void everyStackAsAnHttpClientSendsIt(Path file) throws IOException {
     Workstation user = Workstation.complete(home);
-    ObjectNode body = user.read(STACK, "-c", file.toString());
+    ObjectNode body = user.read(STACK, "--read-as=stack", "-c", file.toString());
     body.set(
         "compose",
         LocalDaemon.json(
@@ -140,7 +140,9 @@ final class StackDeploySamenessTest {
 
   private static void assertSame(Workstation user, Path... files) throws IOException {
     List<String> options = Stream.of(files).map(file -> "--compose-file=" + file).toList();
-    assertSent(user, user.stack(STACK, options.toArray(String[]::new)), options);
+    String[] all =
+        Stream.concat(options.stream(), Stream.of("--read-as=stack")).toArray(String[]::new);
+    assertSent(user, user.stack(STACK, all), options);
   }
 
   private static void assertSent(Workstation user, StackSpec ours, List<String> options)

@@ -2,6 +2,8 @@ package io.skep.cli.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.compose.ComposeStack;
 import io.skep.model.stack.StackSpec;
@@ -21,6 +23,7 @@ import picocli.CommandLine;
 final class Workstation {
   final Map<String, String> variables = new HashMap<>();
   final List<String> warnings = new ArrayList<>();
+  final ArrayNode deployed = JsonNodeFactory.instance.arrayNode();
   byte[] input = new byte[0];
 
   private final Path home;
@@ -60,7 +63,11 @@ final class Workstation {
 
   ObjectNode read(String stack, String... options) {
     return CommandLine.populateCommand(new ComposeOptions(), options)
-        .read(stack, warnings::add, new Shell(home, variables, new ByteArrayInputStream(input)));
+        .read(
+            stack,
+            () -> deployed,
+            warnings::add,
+            new Shell(home, variables, new ByteArrayInputStream(input)));
   }
 
   StackSpec stack(String name, String... options) {

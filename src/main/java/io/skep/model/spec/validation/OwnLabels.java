@@ -62,6 +62,7 @@ public final class OwnLabels {
                   "io.skep.autoscale.target",
                   "io.skep.cron",
                   "io.skep.cron.timezone",
+                  "io.skep.format",
                   "io.skep.image.track",
                   "io.skep.rebalance"))
           .toList();

@@ -8,6 +8,7 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.Immutable;
 import io.skep.model.Sha256;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.stack.StackReading;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deployment that has not started.
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
  * @param view the swarm, with the networks, secrets, configs and volumes that it would create
  * @param compared the secrets and configs whose content was compared with that of the stack
  * @param problems why it cannot start; the changes then lack the objects concerned
+ * @param reading null if no files were read
  */
 public record Draft(
     DeploymentSpec spec,
@@ -30,8 +33,20 @@ public record Draft(
     SwarmView view,
     List<SharedObject> compared,
     List<String> warnings,
-    List<String> problems) {
+    List<String> problems,
+    @Nullable StackReading reading) {
   private static final int FINGERPRINT_BYTES = 16;
+
+  /** Creates one that knows of no files. */
+  public Draft(
+      DeploymentSpec spec,
+      StackChanges changes,
+      SwarmView view,
+      List<SharedObject> compared,
+      List<String> warnings,
+      List<String> problems) {
+    this(spec, changes, view, compared, warnings, problems, null);
+  }
 
   /** Returns the event that starts it. */
   public DeploymentStarted started() {

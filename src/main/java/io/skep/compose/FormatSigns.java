@@ -1,0 +1,151 @@
+package io.skep.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tells for which tool a model was written. */
+public final class FormatSigns {
+  /**
+   * The key in which a client says which tools take the files: {@code stack}, {@code compose} or
+   * {@code both}. Without it, the model's keys must tell.
+   */
+  public static final String TAKEN_BY = "x-skep-taken-by";
+
+  private static final Pattern SWARM_TEMPLATE =
+      Pattern.compile("\\{\\{-?\\s*(index\\s+)?\\.(Service|Node|Task)\\.");
+
+  private static final Set<String> STACK_KEYS =
+      Set.of(
+          """
+      build cap_add cap_drop cgroup_parent cgroupns_mode command configs container_name
+      credential_spec depends_on deploy devices dns dns_search domainname entrypoint env_file
+      environment expose external_links extra_hosts healthcheck hostname image init ipc isolation
+      labels links logging mac_address network_mode networks oom_score_adj pid ports privileged
+      read_only restart secrets security_opt shm_size stdin_open stop_grace_period stop_signal
+      sysctls tmpfs tty ulimits user userns_mode volumes working_dir
+      """
+              .split("\\s+"));
+
+  private FormatSigns() {}
+
+  /**
+   * Returns what shows that the model is for a swarm. A key that Compose passes over or refuses is
+   * proof. One that both honour, but that few write for Compose, counts unless another is there
+   * that only Compose honours. {@code deploy.resources} is usual in both.
+   */
+  public static Optional<String> ofSwarm(JsonNode model) {
+    return first(model, "services", FormatSigns::swarmKey)
+        .or(() -> first(model, "networks", FormatSigns::overlay))
+        .or(() -> first(model, "secrets", FormatSigns::storedInSwarm))
+        .or(() -> first(model, "configs", FormatSigns::storedInSwarm))
+        .or(() -> first(model, "volumes", volume -> among(volume, "x-cluster-spec")))
+        .or(
+            () ->
+                first(model, "services", FormatSigns::usualInSwarm)
+                    .filter(_ -> first(model, "services", FormatSigns::composeKey).isEmpty()));
+  }
+
+  /** Returns a key of a service's {@code deploy} that means nothing to Compose. */
+  static Optional<String> swarmKey(JsonNode service) {
+    JsonNode deploy = service.path("deploy");
+    return among(deploy, "placement", "update_config", "rollback_config", "endpoint_mode", "labels")
+        .or(
+            () ->
+                among(deploy, "mode")
+                    .filter(_ -> !deploy.path("mode").asText().equals("replicated")))
+        .map("deploy."::concat);
+  }
+
+  /** Whether a text asks for something of the service, node or task, as Swarm's templates do. */
+  static boolean hasSwarmTemplate(String text) {
+    return SWARM_TEMPLATE.matcher(text).find();
+  }
+
+  /** Whether Compose refuses the files. */
+  static boolean needsStack(JsonNode model) {
+    return model.path(TAKEN_BY).asText().equals("stack");
+  }
+
+  /** Whether {@code docker stack deploy} refuses the files. */
+  static boolean needsCompose(JsonNode model) {
+    if (model.has(TAKEN_BY)) {
+      return model.path(TAKEN_BY).asText().equals("compose");
+    }
+    return Stream.of("secrets", "configs")
+            .flatMap(kind -> model.path(kind).valueStream())
+            .anyMatch(payload -> payload.has("content") || payload.has("environment"))
+        || model.path("services").valueStream().anyMatch(FormatSigns::isBeyondStacks);
+  }
+
+  private static boolean isBeyondStacks(JsonNode service) {
+    return service
+            .propertyStream()
+            .map(Map.Entry::getKey)
+            .anyMatch(key -> !STACK_KEYS.contains(key) && !key.startsWith("x-"))
+        || service.path("depends_on").findValuesAsText("condition").stream()
+            .anyMatch(condition -> !condition.equals("service_started"));
+  }
+
+  private static Optional<String> usualInSwarm(JsonNode service) {
+    return among(service.path("deploy"), "replicas", "restart_policy", "mode")
+        .map("deploy."::concat)
+        .or(
+            () ->
+                Stream.of("hostname", "environment", "volumes")
+                    .filter(key -> hasSwarmTemplate(service.path(key).toString()))
+                    .findFirst()
+                    .map(key -> key + " with a template"));
+  }
+
+  private static Optional<String> composeKey(JsonNode service) {
+    return among(
+        service,
+        "restart",
+        "container_name",
+        "network_mode",
+        "privileged",
+        "links",
+        "pid",
+        "ipc",
+        "security_opt",
+        "tmpfs");
+  }
+
+  private static Optional<String> overlay(JsonNode network) {
+    return Optional.of("driver: overlay")
+        .filter(_ -> network.path("driver").asText().equals("overlay"));
+  }
+
+  private static Optional<String> storedInSwarm(JsonNode payload) {
+    return among(payload, "external", "driver", "template_driver");
+  }
+
+  private static Optional<String> among(JsonNode object, String... keys) {
+    return Stream.of(keys).filter(key -> says(object.path(key))).findFirst();
+  }
+
+  /** The tools print empty sections of their own, such as {@code placement}. */
+  private static boolean says(JsonNode value) {
+    return value.isContainerNode()
+        ? value.valueStream().anyMatch(FormatSigns::says)
+        : !value.isNull() && !value.asText().matches("|false");
+  }
+
+  private static Optional<String> first(
+      JsonNode model, String section, Function<JsonNode, Optional<String>> sign) {
+    return model
+        .path(section)
+        .propertyStream()
+        .sorted(Map.Entry.comparingByKey())
+        .flatMap(
+            each ->
+                sign.apply(each.getValue()).stream()
+                    .map(key -> section + "." + each.getKey() + "." + key))
+        .findFirst();
+  }
+}

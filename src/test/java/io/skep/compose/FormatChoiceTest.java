@@ -1,0 +1,78 @@
+package io.skep.compose;
+
+import static io.skep.compose.Models.deployed;
+import static io.skep.compose.Models.read;
+import static io.skep.compose.Models.web;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.skep.model.json.SpecJson;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class FormatChoiceTest {
+  private static final String PLAIN = "restart: 'no', tmpfs: [/run], container_name: site";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      init: true | compose | nothing shows
+      deploy: {resources: {limits: {cpus: 1}}, placement: {}} | compose | nothing shows
+      deploy: {replicas: 2}, restart: always | compose | nothing shows
+      deploy: {replicas: 2} | stack | services.web.deploy.replicas
+      deploy: {mode: global}, restart: always | stack | services.web.deploy.mode
+      deploy: {labels: {a: b}}, container_name: a | stack | services.web.deploy.labels
+      hostname: '{{.Node.Hostname}}' | stack | hostname with a template
+      environment: {A: '{{.Extension}}'} | compose | nothing shows
+      deploy: {mode: global}, mem_limit: 1g | compose | only Compose takes it
+      """)
+  void aNewStackIsOfComposeUnlessWrittenForSwarm(String keys, String format, String reason) {
+    assertThat(read(web(keys)).reading().format()).isEqualTo(format);
+    assertThat(read(web(keys)).reading().reason()).contains(reason);
+  }
+
+  @Test
+  void aStackKeepsItsReadingWhateverItsFileBecomes() {
+    DeployedStack ofCompose = deployed(read(web(PLAIN)), "compose");
+    assertThat(format(web("deploy: {mode: global}"), ofCompose)).isEqualTo("compose");
+
+    ComposeStack stack = read(web(PLAIN), "stack", DeployedStack.NONE);
+    assertThat(read(web(PLAIN), "", deployed(stack)).spec()).isEqualTo(stack.spec());
+    assertThat(read(web(PLAIN), "", deployed(stack, "")).spec()).isEqualTo(stack.spec());
+    assertThat(format(web(PLAIN + ", mem_limit: 1g"), deployed(stack))).isEqualTo("stack");
+    assertThat(format(web(PLAIN + ", mem_limit: 1g"), deployed(stack, "stack"))).isEqualTo("stack");
+    assertThat(read(web(PLAIN), "compose", deployed(stack)).spec())
+        .isEqualTo(read(web(PLAIN)).spec());
+  }
+
+  @Test
+  void aComposeFileOfTheLastReleaseGivesTheSameSpecsAlsoWhenItsDeploymentsAreForgotten() {
+    String model =
+        web("scale: 1, tmpfs: [/run], container_name: a, privileged: true, environment: {A: '{{'}");
+    ComposeStack earlier = read(model, "", deployed(read(model, "stack", DeployedStack.NONE), ""));
+
+    assertThat(earlier.reading().format()).isEqualTo("compose-0.3");
+    assertThat(SpecJson.tree(earlier.spec().services().getFirst().spec()).toString())
+        .contains("/run", "\"Aliases\":[\"web\"]", "\"A={{\"")
+        .doesNotContain("io.skep", "RestartPolicy");
+    assertThat(read(model, "", deployed(earlier)).spec()).isEqualTo(earlier.spec());
+    assertThat(
+            read("{x-skep-format: compose, " + model.substring(1), "", deployed(earlier, ""))
+                .spec())
+        .isEqualTo(earlier.spec());
+  }
+
+  @Test
+  void refusesAnUnknownFormat() {
+    assertThatThrownBy(() -> read(web(PLAIN), "swarm", DeployedStack.NONE))
+        .hasMessage("readAs: \"swarm\" (expected: compose or stack)");
+  }
+
+  private static String format(String model, DeployedStack deployed) {
+    return read(model, "", deployed).reading().format();
+  }
+}
