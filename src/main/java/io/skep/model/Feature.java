@@ -55,7 +55,10 @@ public enum Feature {
       "following the MTU of the hosts",
       "networks assume 1500, and the MTU option of a new one is that of its containers"),
   INVENTORY(4, "asking a node for its volumes and containers", "only upgraded nodes are asked"),
-  TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part");
+  TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
+  /** An earlier leader would start the tasks on any node. */
+  DATA_HOSTS(4, "label io.skep.data.on"),
+  START_AFTER(4, "label io.skep.start-after");
 
   private final int format;
   private final String title;

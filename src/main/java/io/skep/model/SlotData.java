@@ -46,6 +46,16 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       earlier = List.copyOf(earlier);
     }
 
+    /** Whether only a label says so: no task of the slot has run with the volume yet. */
+    public boolean isNamed() {
+      return writer == 0;
+    }
+
+    /** Whether a node with another id is on this host. A label names no address. */
+    public boolean isOn(@Nullable String otherHostname, @Nullable String otherAddress) {
+      return hostname.equals(otherHostname) && (isNamed() || address.equals(otherAddress));
+    }
+
     private Home with(long index, boolean isRestored) {
       return new Home(source, volume, node, hostname, address, index, isRestored, earlier);
     }
@@ -54,7 +64,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
     public Home after(Home old) {
       List<NodeId> others =
           Stream.concat(Stream.of(old.node), old.earlier.stream())
-              .filter(each -> !each.equals(node))
+              .filter(each -> !each.equals(node) && !old.isNamed())
               .limit(MOST_EARLIER)
               .toList();
       return new Home(

@@ -66,7 +66,7 @@ final class DrainPace {
             .shared()
             .homes()
             .of(task.task())
-            .of(LocalVolumes.of(task.task().spec()))
+            .of(LocalVolumes.andPaths(task.task().spec()))
             .isEmpty();
   }
 

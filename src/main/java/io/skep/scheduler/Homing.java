@@ -7,6 +7,7 @@ import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.RebalanceLabel;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,9 +67,12 @@ record Homing(
     if (policy instanceof DataPolicy.Freely) {
       return new Leave(DataPolicy.LABEL + "=freely");
     }
+    if (home.isNamed()) {
+      policy = new DataPolicy.Never(); // Nobody has chosen to run this slot without its data.
+    }
     NodeInfo node = host(home);
     if (node == null) {
-      return ruledOut(policy, home, "removed from the swarm");
+      return ruledOut(policy, home, home.isNamed() ? "not joined yet" : "removed from the swarm");
     }
     Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
     Optional<String> exclusion =
@@ -129,7 +134,7 @@ record Homing(
     SlotData data = view.shared().homes().of(task);
     return data.homes().isEmpty() || task.nodeId() != null
         ? List.of()
-        : data.of(LocalVolumes.of(task.spec()));
+        : data.of(LocalVolumes.andPaths(task.spec()));
   }
 
   /** Finds the node. A host that joined again, or on which the swarm was restored, has a new id. */
@@ -141,10 +146,9 @@ record Homing(
     return nodes.values().stream()
         .filter(
             node ->
-                !node.node().isDown()
-                    && home.hostname().equals(node.facts().hostname())
-                    && home.address().equals(node.node().status().address()))
-        .findFirst()
+                (!node.node().isDown() || home.isNamed())
+                    && home.isOn(node.facts().hostname(), node.node().status().address()))
+        .min(Comparator.comparing(node -> node.node().isDown()))
         .orElse(known);
   }
 
@@ -172,8 +176,9 @@ record Homing(
   }
 
   private static Choice ruledOut(DataPolicy policy, Home home, String why) {
+    String rule = home.isNamed() ? "see the label " + DataHosts.LABEL : DataPolicy.LABEL + "=never";
     return policy instanceof DataPolicy.Never
-        ? new Wait(home.node(), waiting(home, why) + DataPolicy.LABEL + "=never", null)
+        ? new Wait(home.node(), waiting(home, why) + rule, null)
         : new Leave(why);
   }
 
@@ -193,7 +198,8 @@ record Homing(
   }
 
   private static String waiting(Home home, String why) {
-    return "waiting for %s (%s), which has volume %s; "
-        .formatted(home.hostname(), why, home.volume());
+    return "waiting for %s (%s), which has %s%s; "
+        .formatted(
+            home.hostname(), why, home.volume().startsWith("/") ? "" : "volume ", home.volume());
   }
 }

@@ -81,7 +81,12 @@ final class PendingTasks {
    */
   void hold(TaskId id) {
     tried(id);
-    held.computeIfAbsent(task(id).serviceId(), key -> new HashSet<>()).add(id);
+    watch(id, task(id).serviceId());
+  }
+
+  /** Asks for a round when this service or a task of it changes, for a task that is held. */
+  void watch(TaskId id, ServiceId service) {
+    held.computeIfAbsent(service, key -> new HashSet<>()).add(id);
   }
 
   /** Asks for a round at this time, for a task that is held. */

@@ -29,6 +29,7 @@ final class PlacementRound {
   private final Map<NodeId, NodeInfo> nodes;
   private final Homing homing;
   private final Turnover turnover;
+  private final StartOrder order;
   private final List<Placed> placed = new ArrayList<>();
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<TaskId> preassigned = new ArrayList<>();
@@ -44,11 +45,17 @@ final class PlacementRound {
     this.homing = homing;
     this.nodes = homing.nodes();
     this.turnover = new Turnover(homing.view(), slots);
+    this.order = new StartOrder(homing.view());
   }
 
   void sort(TaskId id) {
     Task task = pending.task(id);
-    if (needsRoom(task)) {
+    Optional<String> awaited = order.awaitedBy(task);
+    if (awaited.isPresent()) {
+      pending.hold(id);
+      homing.view().serviceNamed(awaited.get()).ifPresent(service -> pending.watch(id, service));
+      wait(id, StartOrder.message(awaited.get()));
+    } else if (needsRoom(task)) {
       pending.hold(id);
       wait(id, TaskStatus.NEEDS_ROOM);
     } else if (task.nodeId() != null) {

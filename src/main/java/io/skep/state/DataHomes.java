@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -75,14 +76,17 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
               before
                   .task(new TaskId(logged.id()))
                   .flatMap(task -> homes.reported(before, task, changed.status()));
+          case ServiceEvent.ServiceCreated created -> homes.named(after, logged);
           case ServiceEvent.ServiceRemoved removed ->
               Optional.of(
                   homes.inAllSlots(before, logged, slot -> slot).orElse(homes).bounded(after));
           case ServiceEvent.ServiceRolledBack back ->
               homes.inAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
           case ServiceEvent.ServiceUpdated updated
-              when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE ->
-              homes.inAllSlots(after, logged, SlotData::settled);
+              when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE -> {
+            Optional<DataHomes> settled = homes.inAllSlots(after, logged, SlotData::settled);
+            yield settled.orElse(homes).named(after, logged).or(() -> settled);
+          }
           case ServiceEvent.UpdateStatusChanged changed
               when changed.status().completedAt() != null ->
               homes.inAllSlots(after, logged, SlotData::settled);
@@ -90,6 +94,17 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         };
     return next.map(each -> after.withShared(after.index(), after.shared().withHomes(each)))
         .orElse(after);
+  }
+
+  private Optional<DataHomes> named(SwarmView view, LoggedEvent ofService) {
+    return view.service(new ServiceId(ofService.id()))
+        .map(Versioned::value)
+        .flatMap(
+            service ->
+                Optional.of(NamedHomes.of(view, service.spec(), of(service.name())))
+                    .filter(slots -> !slots.isEmpty())
+                    .map(slots -> services.plus(service.name(), of(service.name()).plusAll(slots))))
+        .map(DataHomes::new);
   }
 
   /** Also notes which slots have tasks, as the event may scale the service down. */
@@ -133,7 +148,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
           Optional.ofNullable(data.move())
               .map(SlotData.Move::undo)
               .filter(earlier -> !earlier.isEmpty())
-              .orElse(byUpdate ? data.of(LocalVolumes.of(task.spec())) : List.of());
+              .orElse(byUpdate ? data.of(LocalVolumes.andPaths(task.spec())) : List.of());
       return Optional.of(with(task, data.with(new SlotData.Move(index, event.nodeId(), undo))));
     }
     return Optional.ofNullable(data.move())
@@ -153,7 +168,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         && (status.state() != TaskState.STARTING || container == null || container.pid() == 0)) {
       return Optional.empty();
     }
-    List<String> sources = LocalVolumes.of(task.spec());
+    List<String> sources = sources(task);
     NodeId id = task.nodeId();
     if (sources.isEmpty() || id == null || !view.nodes().containsKey(id) || !mayMove(view, task)) {
       return Optional.empty();
@@ -177,6 +192,15 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             .toList();
     SlotData data = of(task).usedAt(entry.createdIndex());
     return Optional.of(with(task, new SlotData(kept, data.move(), data.used())));
+  }
+
+  /** Returns the task's local volumes, and those of its paths that have a home. */
+  private List<String> sources(Task task) {
+    return Stream.concat(
+            LocalVolumes.of(task.spec()).stream(),
+            of(task).of(LocalVolumes.andPaths(task.spec())).stream().map(SlotData.Home::source))
+        .distinct()
+        .toList();
   }
 
   /** Whether the task is a replica or of a replicated job; a global one never changes its node. */

@@ -53,9 +53,13 @@ final class Administrator {
 
   /** Creates the swarm, as the release with this format did. */
   void initialize(int format) {
-    var first =
+    commands.cluster(initialization(swarm.newId(), format), swarm.user());
+  }
+
+  static ClusterCommand initialization(String id, int format) {
+    return new ClusterCommand.InitializeSwarm(
         new ClusterEvent.SwarmInitialized(
-            new ClusterId(swarm.newId()),
+            new ClusterId(id),
             spec(5),
             new TlsInfo("root", "issuer", "key"),
             SEALED,
@@ -64,8 +68,7 @@ final class Administrator {
             List.of("10.0.0.0/8"),
             24,
             4789,
-            format);
-    commands.cluster(new ClusterCommand.InitializeSwarm(first), swarm.user());
+            format));
   }
 
   private static SwarmSpec spec(long history) {

@@ -58,7 +58,8 @@ public sealed interface DataPolicy {
                 .map(ContainerSpec::labels)
                 .stream())
         .flatMap(labels -> labels.entrySet().stream())
-        .filter(label -> label.getKey().startsWith("io.skep.data"));
+        .filter(label -> label.getKey().startsWith("io.skep.data"))
+        .filter(label -> !label.getKey().equals(DataHosts.LABEL));
   }
 
   private static Optional<DataPolicy> parse(String text) {

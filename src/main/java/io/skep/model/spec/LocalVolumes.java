@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells which volumes keep a task's data on the disk of its node. */
@@ -23,6 +24,12 @@ public final class LocalVolumes {
 
   /** A name that differs for each task, so that no other task could use the volume. */
   private static final Pattern OF_ONE_TASK = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
+
+  /** Paths that each host has, and that hold no data of a service. */
+  private static final Pattern OF_EACH_HOST =
+      Pattern.compile(
+          "/*|/+(dev|proc|sys|run|var/run|lib/modules|etc/(localtime|timezone|hosts|resolv\\.conf))"
+              + "(/.*)?");
 
   private LocalVolumes() {}
 
@@ -39,6 +46,23 @@ public final class LocalVolumes {
             .map(mount -> Objects.requireNonNull(mount.source()))
             .distinct()
             .toList();
+  }
+
+  /**
+   * Returns these volumes, and the paths of the host that may hold the task's data. A path ties a
+   * slot to a node only by {@link DataHosts}, as it may be on a shared file system.
+   */
+  public static List<String> andPaths(TaskSpec spec) {
+    ContainerSpec container = spec.containerSpec();
+    List<Mount> mounts = container == null ? null : container.mounts();
+    Stream<String> paths =
+        Stream.ofNullable(mounts)
+            .flatMap(List::stream)
+            .filter(mount -> "bind".equalsIgnoreCase(mount.type()))
+            .filter(mount -> mount.allowsWrites() && !mount.namesSocket())
+            .map(mount -> Objects.requireNonNull(mount.source()))
+            .filter(path -> !OF_EACH_HOST.matcher(path).matches());
+    return Stream.concat(of(spec).stream(), paths).distinct().toList();
   }
 
   private static boolean keepsData(Mount mount) {

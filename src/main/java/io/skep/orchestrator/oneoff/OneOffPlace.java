@@ -68,7 +68,7 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
         .homes()
         .of(String.valueOf(spec.name()))
         .getOrDefault(slot, SlotData.NONE)
-        .of(LocalVolumes.of(template))
+        .of(LocalVolumes.andPaths(template))
         .stream()
         .findFirst();
   }
@@ -104,8 +104,7 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
   private static boolean isHost(Node node, SlotData.Home home) {
     return !node.isDown()
         && node.description() != null
-        && home.hostname().equals(node.description().hostname())
-        && home.address().equals(node.status().address());
+        && home.isOn(node.description().hostname(), node.status().address());
   }
 
   /**

@@ -5,12 +5,14 @@ import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.StartAfter;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.container.ContainerSpec;
@@ -49,6 +51,8 @@ public final class OwnLabels {
                   MASQUERADE,
                   CPU,
                   MEMORY,
+                  DataHosts.LABEL,
+                  StartAfter.LABEL,
                   UpdateDeadline.LABEL,
                   CanaryPolicy.LABEL,
                   CanaryPolicy.PROMOTE_AFTER,
@@ -98,6 +102,7 @@ public final class OwnLabels {
                 OPTIONS.stream().filter(key::startsWith).map(prefix -> unknownOption(key, prefix)))
         .findFirst()
         .or(() -> lastOutput(before, spec))
+        .or(() -> StartAfter.check(spec).filter(_ -> isNew(StartAfter.LABEL, before, spec)))
         .or(() -> CanaryPolicy.fault(before, spec));
   }
 
@@ -105,11 +110,15 @@ public final class OwnLabels {
     String key = LastOutputLabel.LABEL;
     return spec.label(key)
         .filter(value -> !LastOutputLabel.isValid(value))
-        .filter(_ -> before == null || !before.label(key).equals(spec.label(key)))
+        .filter(_ -> isNew(key, before, spec))
         .map(
             value ->
                 SpecFault.unreadable(
                     "label %s: %s (expected: on or off)".formatted(key, SpecFaults.quoted(value))));
+  }
+
+  private static boolean isNew(String key, @Nullable ServiceSpec before, ServiceSpec spec) {
+    return before == null || !before.label(key).equals(spec.label(key));
   }
 
   private static SpecFault unknownOption(String key, String prefix) {

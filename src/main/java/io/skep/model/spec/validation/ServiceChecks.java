@@ -3,6 +3,7 @@ package io.skep.model.spec.validation;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ImageTracking;
@@ -45,6 +46,7 @@ final class ServiceChecks {
         () -> update("rollback", spec.rollbackConfig()),
         () -> UpdateDeadline.check(spec),
         () -> DataPolicy.check(spec),
+        () -> DataHosts.check(spec),
         () -> SocketLabels.check(spec),
         () -> endpoint(spec.endpointSpec()),
         () -> PublishLabels.check(spec),

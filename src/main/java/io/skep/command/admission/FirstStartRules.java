@@ -1,0 +1,30 @@
+package io.skep.command.admission;
+
+import io.skep.entity.service.Service;
+import io.skep.model.Feature;
+import io.skep.model.Rejection;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StartAfter;
+import io.skep.state.SwarmView;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses the labels for the first start of a service while a leader might ignore them. */
+final class FirstStartRules {
+  private FirstStartRules() {}
+
+  /** A label that stays is let through, as an earlier release may have accepted it. */
+  static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    return tooNew(view, before, spec, DataHosts.LABEL, Feature.DATA_HOSTS)
+        .or(() -> tooNew(view, before, spec, StartAfter.LABEL, Feature.START_AFTER));
+  }
+
+  private static Optional<Rejection> tooNew(
+      SwarmView view, @Nullable Service before, ServiceSpec spec, String label, Feature feature) {
+    return spec.label(label)
+        .filter(_ -> view.cluster() != null && !view.allows(feature))
+        .filter(_ -> before == null || !before.spec().label(label).equals(spec.label(label)))
+        .map(_ -> feature.refusal());
+  }
+}

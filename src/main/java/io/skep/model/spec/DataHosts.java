@@ -1,0 +1,90 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The service label that names the hosts of data that were written outside of this swarm: {@code
+ * HOST} for all slots, or {@code 1=HOST,2=HOST}. A host is named by its host name or its node's id.
+ */
+public final class DataHosts {
+  /** The label. */
+  public static final String LABEL = "io.skep.data.on";
+
+  /** How many slots the label can place. */
+  public static final int MOST_SLOTS = 1000;
+
+  private static final String HOST = "[^\\s,=\\p{C}]{1,253}";
+  private static final Pattern ONE_HOST = Pattern.compile(HOST);
+  private static final Pattern ONE_SLOT = Pattern.compile("(\\d{1,9})=(" + HOST + ")");
+
+  private DataHosts() {}
+
+  /** Returns the host of each slot; none without a valid label. */
+  public static SortedMap<Long, String> of(ServiceSpec spec) {
+    return spec.label(LABEL)
+        .filter(_ -> !spec.isGlobal())
+        .flatMap(value -> parse(value, spec))
+        .orElse(Collections.emptySortedMap());
+  }
+
+  /** Returns the value of the label for these slots. */
+  public static String value(Map<Long, String> hosts) {
+    return new TreeMap<>(hosts)
+        .entrySet().stream()
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .collect(Collectors.joining(","));
+  }
+
+  /** Returns what is wrong with the label. */
+  public static Optional<SpecFault> check(ServiceSpec spec) {
+    return spec.label(LABEL)
+        .filter(value -> spec.isGlobal() || parse(value, spec).isEmpty())
+        .map(
+            value ->
+                SpecFault.invalid(
+                    "%s: %s (expected: %s)"
+                        .formatted(
+                            LABEL,
+                            SpecFaults.quoted(value),
+                            spec.isGlobal()
+                                ? "no such label, as a global service has a task on each node"
+                                : "a host name, or at most %d slots such as 1=host1,2=host2"
+                                    .formatted(MOST_SLOTS))));
+  }
+
+  private static Optional<SortedMap<Long, String>> parse(String value, ServiceSpec spec) {
+    SortedMap<Long, String> hosts = new TreeMap<>();
+    if (ONE_HOST.matcher(value).matches()) {
+      // Replicas count from 1, and the slots of a job from 0.
+      long first = spec.runsToCompletion() ? 0 : 1;
+      for (long slot = 0; slot < Math.clamp(slots(spec), 1, MOST_SLOTS); slot++) {
+        hosts.put(first + slot, value);
+      }
+      return Optional.of(hosts);
+    }
+    for (String entry : value.split(",", MOST_SLOTS)) {
+      Matcher slot = ONE_SLOT.matcher(entry.strip());
+      if (!slot.matches() || hosts.put(Long.valueOf(slot.group(1)), slot.group(2)) != null) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(hosts);
+  }
+
+  private static long slots(ServiceSpec spec) {
+    return Optional.ofNullable(spec.mode())
+        .map(ServiceMode::replicatedJob)
+        .map(ReplicatedJob::totalCompletions)
+        .or(spec::replicas)
+        .orElse(1L);
+  }
+}

@@ -1,0 +1,38 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The service label that holds the first tasks of a service until other services run. */
+public final class StartAfter {
+  /** The label: names of services, with commas. */
+  public static final String LABEL = "io.skep.start-after";
+
+  /** How many services the label can name. */
+  public static final int MOST_SERVICES = 100;
+
+  private StartAfter() {}
+
+  /** Returns the names of the services to wait for. */
+  public static List<String> of(ServiceSpec spec) {
+    return spec.label(LABEL).stream()
+        .flatMap(value -> Stream.of(value.split(",", MOST_SERVICES)))
+        .map(String::strip)
+        .toList();
+  }
+
+  /** Returns what is wrong with the label. */
+  public static Optional<SpecFault> check(ServiceSpec spec) {
+    return of(spec).stream()
+        .filter(name -> !name.matches("[\\w-]{1,63}") || name.equals(spec.name()))
+        .findFirst()
+        .map(
+            name ->
+                SpecFault.invalid(
+                    "%s: %s (expected: the names of at most %d other services, with commas)"
+                        .formatted(LABEL, SpecFaults.quoted(name), MOST_SERVICES)));
+  }
+}

@@ -1,0 +1,59 @@
+package io.skep.scheduler;
+
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StartAfter;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tells for one round which services wait for others, by {@link StartAfter}. A service that has had
+ * a task on a node waits no more, so a database that fails does not keep its clients from being
+ * replaced.
+ */
+final class StartOrder {
+  private final SwarmView view;
+  private final Map<ServiceId, Optional<String>> awaited = new HashMap<>();
+
+  StartOrder(SwarmView view) {
+    this.view = view;
+  }
+
+  /** Returns the name of a service that has to run before the task may start. */
+  Optional<String> awaitedBy(Task task) {
+    return awaited.computeIfAbsent(task.serviceId(), this::firstAwaited);
+  }
+
+  /** Returns the status of a task that waits. */
+  static String message(String service) {
+    return "waiting for service %s to run; remove the label %s to start without it"
+        .formatted(service, StartAfter.LABEL);
+  }
+
+  private Optional<String> firstAwaited(ServiceId id) {
+    return view.service(id).map(service -> StartAfter.of(service.value().spec())).stream()
+        .flatMap(List::stream)
+        .filter(name -> view.serviceNamed(name).filter(this::isUp).isEmpty())
+        .findFirst()
+        .filter(_ -> view.allows(Feature.START_AFTER))
+        .filter(_ -> tasks(id).stream().noneMatch(task -> task.state().isAfter(TaskState.PENDING)));
+  }
+
+  /** Whether all replicas serve. A job is not waited for, as it serves nobody. */
+  private boolean isUp(ServiceId id) {
+    ServiceSpec spec = view.service(id).orElseThrow().value().spec();
+    List<Task> tasks = tasks(id);
+    long serving = tasks.stream().filter(Task::isServing).count();
+    return spec.runsToCompletion() || serving >= spec.replicas().orElse(1L);
+  }
+
+  private List<Task> tasks(ServiceId id) {
+    return view.tasksOf(id).stream().map(task -> view.task(task).orElseThrow().value()).toList();
+  }
+}

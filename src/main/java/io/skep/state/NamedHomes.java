@@ -1,0 +1,54 @@
+package io.skep.state;
+
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Gives slots the homes that {@link DataHosts} names, unless they have run with their data. */
+final class NamedHomes {
+  private NamedHomes() {}
+
+  /** Returns the slots whose data change with this spec. */
+  static Map<Long, SlotData> of(SwarmView view, ServiceSpec spec, Map<Long, SlotData> known) {
+    TaskSpec task = spec.taskTemplate();
+    Map<Long, SlotData> named = new HashMap<>();
+    if (task == null || spec.label(DataHosts.LABEL).isEmpty() || !view.allows(Feature.DATA_HOSTS)) {
+      return named;
+    }
+    List<String> sources = LocalVolumes.andPaths(task);
+    DataHosts.of(spec)
+        .forEach(
+            (slot, host) -> {
+              SlotData data = known.getOrDefault(slot, SlotData.NONE);
+              if (!sources.isEmpty()
+                  && data.of(sources).stream().allMatch(SlotData.Home::isNamed)) {
+                List<SlotData.Home> homes =
+                    Stream.concat(
+                            data.homes().stream().filter(home -> !home.isNamed()),
+                            sources.stream().map(source -> home(view, source, host)))
+                        .toList();
+                named.put(slot, new SlotData(homes, null, data.used()));
+              }
+            });
+    return named;
+  }
+
+  /** A host name stands in for the id, as the host may not have joined yet. */
+  private static SlotData.Home home(SwarmView view, String source, String host) {
+    NodeId id = new NodeId(host);
+    String hostname =
+        view.node(id)
+            .map(node -> node.value().description())
+            .map(description -> description.hostname())
+            .orElse(host);
+    return new SlotData.Home(source, source, id, hostname, "", 0, false, List.of());
+  }
+}
