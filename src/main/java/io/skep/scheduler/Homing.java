@@ -72,13 +72,14 @@ record Homing(
     }
     NodeInfo node = host(home);
     if (node == null) {
-      return ruledOut(policy, home, home.isNamed() ? "not joined yet" : "removed from the swarm");
+      return ruledOut(
+          service, policy, home, home.isNamed() ? "not joined yet" : "removed from the swarm");
     }
     Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
     Optional<String> exclusion =
         node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
     if (exclusion.isPresent()) {
-      return ruledOut(policy, home, exclusion.get());
+      return ruledOut(service, policy, home, exclusion.get());
     }
     if (!(policy instanceof DataPolicy.Never)
         && task.isMadeByUpdate()
@@ -101,7 +102,7 @@ record Homing(
     if (refusal.isPresent()) {
       return policy instanceof DataPolicy.After(Duration patience)
           ? waitAtMost(patience, task, node, home, refusal.get())
-          : ruledOut(policy, home, refusal.get());
+          : ruledOut(service, policy, home, refusal.get());
     }
     // A node that was down may still run the old container, and two must not open one database.
     // The task of a stop-first update is held back by its desired state, and can pull its image.
@@ -175,8 +176,11 @@ record Homing(
     return refusal;
   }
 
-  private static Choice ruledOut(DataPolicy policy, Home home, String why) {
-    String rule = home.isNamed() ? "see the label " + DataHosts.LABEL : DataPolicy.LABEL + "=never";
+  private static Choice ruledOut(Service service, DataPolicy policy, Home home, String why) {
+    String rule =
+        home.isNamed() || service.spec().label(DataHosts.LABEL).isPresent()
+            ? "see the label " + DataHosts.LABEL
+            : DataPolicy.LABEL + "=never";
     return policy instanceof DataPolicy.Never
         ? new Wait(home.node(), waiting(home, why) + rule, null)
         : new Leave(why);

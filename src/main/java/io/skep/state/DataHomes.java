@@ -101,9 +101,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .map(Versioned::value)
         .flatMap(
             service ->
-                Optional.of(NamedHomes.of(view, service.spec(), of(service.name())))
-                    .filter(slots -> !slots.isEmpty())
-                    .map(slots -> services.plus(service.name(), of(service.name()).plusAll(slots))))
+                NamedHomes.of(view, service.spec(), of(service.name()))
+                    .map(
+                        slots ->
+                            slots.isEmpty()
+                                ? services.minus(service.name())
+                                : services.plus(service.name(), HashTreePMap.from(slots))))
         .map(DataHomes::new);
   }
 
@@ -194,7 +197,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return Optional.of(with(task, new SlotData(kept, data.move(), data.used())));
   }
 
-  /** Returns the task's local volumes, and those of its paths that have a home. */
+  /** Returns the task's local volumes, and its other mounts that have a home. */
   private List<String> sources(Task task) {
     return Stream.concat(
             LocalVolumes.of(task.spec()).stream(),

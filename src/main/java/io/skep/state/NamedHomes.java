@@ -10,35 +10,43 @@ import io.skep.model.spec.TaskSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives slots the homes that {@link DataHosts} names, unless they have run with their data. */
 final class NamedHomes {
   private NamedHomes() {}
 
-  /** Returns the slots whose data change with this spec. */
-  static Map<Long, SlotData> of(SwarmView view, ServiceSpec spec, Map<Long, SlotData> known) {
+  /** Returns the slots with their data after this spec; empty if it has no label. */
+  static Optional<Map<Long, SlotData>> of(
+      SwarmView view, ServiceSpec spec, Map<Long, SlotData> known) {
     TaskSpec task = spec.taskTemplate();
-    Map<Long, SlotData> named = new HashMap<>();
     if (task == null || spec.label(DataHosts.LABEL).isEmpty() || !view.allows(Feature.DATA_HOSTS)) {
-      return named;
+      return Optional.empty();
     }
+    Map<Long, SlotData> slots = new HashMap<>(known);
+    slots.replaceAll(
+        (_, data) ->
+            new SlotData(
+                data.homes().stream().filter(home -> !home.isNamed()).toList(),
+                data.move(),
+                data.used()));
     List<String> sources = LocalVolumes.andPaths(task);
     DataHosts.of(spec)
         .forEach(
             (slot, host) -> {
-              SlotData data = known.getOrDefault(slot, SlotData.NONE);
-              if (!sources.isEmpty()
-                  && data.of(sources).stream().allMatch(SlotData.Home::isNamed)) {
+              SlotData data = slots.getOrDefault(slot, SlotData.NONE);
+              if (data.of(sources).isEmpty()) {
                 List<SlotData.Home> homes =
                     Stream.concat(
-                            data.homes().stream().filter(home -> !home.isNamed()),
+                            data.homes().stream(),
                             sources.stream().map(source -> home(view, source, host)))
                         .toList();
-                named.put(slot, new SlotData(homes, null, data.used()));
+                slots.put(slot, new SlotData(homes, null, data.used()));
               }
             });
-    return named;
+    slots.values().removeIf(data -> data.homes().isEmpty());
+    return Optional.of(slots);
   }
 
   /** A host name stands in for the id, as the host may not have joined yet. */

@@ -103,6 +103,29 @@ final class FirstStartTest extends LawBench {
   }
 
   @Test
+  void aSlotStaysWithItsDataWhileItHasTheLabel() {
+    NodeId n2 = swarm.join("n2", 8, Map.of());
+    ServiceSpec spec = db(1, DATA, "n2");
+    ServiceId db = swarm.create(spec);
+    swarm.settle(LONG);
+    swarm.availability(n2, "drain");
+    swarm.settle(PAST_THE_DATA_WAIT);
+    assertThat(running(db)).isEmpty();
+    swarm.update(db, spec.withoutLabel(DataHosts.LABEL));
+    swarm.settle(LONG);
+    assertThat(running(db)).extracting(Task::nodeId).containsExactly(n1);
+  }
+
+  @Test
+  void noneEndsTheWaitForAHost() {
+    ServiceId db = swarm.create(db(1, DATA, "unknown"));
+    swarm.settle(LONG);
+    swarm.update(db, db(1, DATA, DataHosts.NONE));
+    swarm.settle(LONG);
+    assertThat(running(db)).hasSize(1);
+  }
+
+  @Test
   void freelyGivesTheDataUp() {
     ServiceId db = swarm.create(db(1, DATA, "gone"));
     swarm.settle(LONG);

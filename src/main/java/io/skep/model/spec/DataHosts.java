@@ -19,6 +19,9 @@ public final class DataHosts {
   /** The label. */
   public static final String LABEL = "io.skep.data.on";
 
+  /** The value for a service whose slots turn out to have no data. */
+  public static final String NONE = "none";
+
   /** How many slots the label can place. */
   public static final int MOST_SLOTS = 1000;
 
@@ -38,6 +41,9 @@ public final class DataHosts {
 
   /** Returns the value of the label for these slots. */
   public static String value(Map<Long, String> hosts) {
+    if (hosts.isEmpty()) {
+      return NONE;
+    }
     return new TreeMap<>(hosts)
         .entrySet().stream()
             .map(each -> each.getKey() + "=" + each.getValue())
@@ -63,6 +69,9 @@ public final class DataHosts {
 
   private static Optional<SortedMap<Long, String>> parse(String value, ServiceSpec spec) {
     SortedMap<Long, String> hosts = new TreeMap<>();
+    if (value.equals(NONE)) {
+      return Optional.of(hosts);
+    }
     if (ONE_HOST.matcher(value).matches()) {
       // Replicas count from 1, and the slots of a job from 0.
       long first = spec.runsToCompletion() ? 0 : 1;

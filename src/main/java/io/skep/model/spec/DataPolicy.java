@@ -24,13 +24,13 @@ public sealed interface DataPolicy {
   /** It waits so long for a node that may take it later. */
   record After(Duration patience) implements DataPolicy {}
 
-  /** Returns the policy of a spec. */
+  /** Returns the policy of a spec. One that names the hosts of its data stays with them. */
   static DataPolicy of(ServiceSpec spec) {
     return labels(spec)
         .filter(label -> label.getKey().equals(LABEL))
         .findFirst()
         .flatMap(label -> parse(label.getValue()))
-        .orElse(DEFAULT);
+        .orElseGet(() -> DataHosts.of(spec).isEmpty() ? DEFAULT : new Never());
   }
 
   /** Returns what is wrong with the label. */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells which volumes keep a task's data on the disk of its node. */
@@ -37,40 +37,42 @@ public final class LocalVolumes {
    * Returns the names, as written, of the volumes that the task may write to and that seem local.
    */
   public static List<String> of(TaskSpec spec) {
+    return sources(spec, mount -> !mount.readOnly() && isLocal(mount));
+  }
+
+  /**
+   * Returns all that {@link DataHosts} ties to a host: also the volumes that the task only reads,
+   * and the paths that it may write to. A path alone does not, as it may be on a shared file
+   * system.
+   */
+  public static List<String> andPaths(TaskSpec spec) {
+    return sources(spec, mount -> isLocal(mount) || isDataPath(mount));
+  }
+
+  private static List<String> sources(TaskSpec spec, Predicate<Mount> counts) {
     ContainerSpec container = spec.containerSpec();
     List<Mount> mounts = container == null ? null : container.mounts();
     return mounts == null
         ? List.of()
         : mounts.stream()
-            .filter(LocalVolumes::keepsData)
+            .filter(counts)
             .map(mount -> Objects.requireNonNull(mount.source()))
             .distinct()
             .toList();
   }
 
-  /**
-   * Returns these volumes, and the paths of the host that may hold the task's data. A path ties a
-   * slot to a node only by {@link DataHosts}, as it may be on a shared file system.
-   */
-  public static List<String> andPaths(TaskSpec spec) {
-    ContainerSpec container = spec.containerSpec();
-    List<Mount> mounts = container == null ? null : container.mounts();
-    Stream<String> paths =
-        Stream.ofNullable(mounts)
-            .flatMap(List::stream)
-            .filter(mount -> "bind".equalsIgnoreCase(mount.type()))
-            .filter(mount -> mount.allowsWrites() && !mount.namesSocket())
-            .map(mount -> Objects.requireNonNull(mount.source()))
-            .filter(path -> !OF_EACH_HOST.matcher(path).matches());
-    return Stream.concat(of(spec).stream(), paths).distinct().toList();
+  private static boolean isDataPath(Mount mount) {
+    return "bind".equalsIgnoreCase(mount.type())
+        && mount.allowsWrites()
+        && !mount.namesSocket()
+        && !OF_EACH_HOST.matcher(String.valueOf(mount.source())).matches();
   }
 
-  private static boolean keepsData(Mount mount) {
+  private static boolean isLocal(Mount mount) {
     String source = mount.source();
     VolumeOptions options = mount.volumeOptions();
     LogDriver driver = options == null ? null : options.driverConfig();
     return "volume".equalsIgnoreCase(mount.type())
-        && !mount.readOnly()
         && source != null
         && !source.isEmpty()
         && !OF_ONE_TASK.matcher(source).find()
