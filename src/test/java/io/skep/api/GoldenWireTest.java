@@ -138,7 +138,8 @@ final class GoldenWireTest {
             false,
             List.of("10.0.0.0/8"),
             24,
-            InterfaceNames.NONE);
+            InterfaceNames.NONE,
+            null);
     world
         .init(
             init, new Meta(Instant.now(), Principal.user("root", 0), Cause.command("1", "a test")))

@@ -1,5 +1,6 @@
 package io.skep.api.gate;
 
+import io.skep.ca.SwarmIdentity;
 import io.skep.model.Immutable;
 import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param autoLock whether managers are locked after a restart
  * @param addressPools CIDRs from which subnets of networks are allocated; null for Docker's default
  * @param subnetSize prefix length of these subnets
+ * @param identity null for a new one
  */
 public record SwarmInit(
     String listenHost,
@@ -31,7 +33,8 @@ public record SwarmInit(
     boolean autoLock,
     @Nullable List<String> addressPools,
     int subnetSize,
-    InterfaceNames interfaces) {
+    InterfaceNames interfaces,
+    @Nullable SwarmIdentity identity) {
   /** Copies the list. */
   public SwarmInit {
     addressPools = Immutable.list(addressPools);

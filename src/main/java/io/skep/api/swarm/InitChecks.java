@@ -5,6 +5,7 @@ import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ErrorResponses;
+import io.skep.ca.SwarmIdentity;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.fault.SpecFault;
@@ -12,6 +13,7 @@ import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.model.spec.validation.OverlaySettings;
 import io.skep.model.spec.validation.SwarmSpecs;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +37,7 @@ public final class InitChecks {
   private InitChecks() {}
 
   /** Validates a request to create a swarm; throws {@link ApiException}. */
-  static SwarmInit check(InitRequest asked) {
+  static SwarmInit check(InitRequest asked, Instant now) {
     ErrorResponses.require(SwarmSpecs.unreadable(asked.spec()));
     String listenText = asked.listenAddr() == null ? "" : asked.listenAddr();
     if (listenText.isEmpty()) {
@@ -64,7 +66,23 @@ public final class InitChecks {
         asked.autoLockManagers() || spec.locksManagers(),
         overlays.pools(),
         overlays.subnetSize(),
-        interfaces(listen, advertise, dataPath));
+        interfaces(listen, advertise, dataPath),
+        identity(asked, now));
+  }
+
+  private static @Nullable SwarmIdentity identity(InitRequest asked, Instant now) {
+    SwarmIdentity identity = asked.skepIdentity();
+    Optional<String> fault =
+        Optional.ofNullable(identity)
+            .flatMap(
+                given ->
+                    asked.forceNewCluster()
+                        ? Optional.of("is set (expected: none with ForceNewCluster)")
+                        : given.fault(now));
+    if (fault.isPresent()) {
+      throw new ApiException(400, "SkepIdentity: " + fault.get());
+    }
+    return identity;
   }
 
   /** Validates a request to join a swarm; throws {@link ApiException}. */

@@ -1,5 +1,6 @@
 package io.skep.api.swarm;
 
+import io.skep.ca.SwarmIdentity;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.List;
@@ -17,4 +18,5 @@ record InitRequest(
     boolean autoLockManagers,
     @Nullable String availability,
     @Nullable List<String> defaultAddrPool,
-    long subnetSize) {}
+    long subnetSize,
+    @Nullable SwarmIdentity skepIdentity) {}

@@ -65,7 +65,7 @@ public final class MembershipRoutes {
     } else {
       gate.requireNone();
     }
-    SwarmInit checked = InitChecks.check(asked);
+    SwarmInit checked = InitChecks.check(asked, request.receivedAt());
     return (anew
             ? lifecycle.forceNewCluster(checked, ErrorResponses.meta(request))
             : lifecycle.init(checked, ErrorResponses.meta(request)))

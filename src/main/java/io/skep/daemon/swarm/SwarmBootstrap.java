@@ -4,9 +4,9 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.ApiException;
-import io.skep.ca.JoinToken;
 import io.skep.ca.RootCa;
 import io.skep.ca.SecretCipher;
+import io.skep.ca.SwarmIdentity;
 import io.skep.ca.UnlockKey;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
@@ -40,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,11 @@ public final class SwarmBootstrap {
   /** Creates certificates, tokens and the node's description. Asks the engine, so it may block. */
   SwarmBootstrap(SwarmInit request, SwarmState state, NodeKeys nodeKeys, Engine engine, Meta meta) {
     SecureRandom random = new SecureRandom();
-    RootCa ca = RootCa.create(meta.time(), random);
+    SwarmIdentity identity =
+        Objects.requireNonNullElseGet(
+            request.identity(),
+            () -> SwarmIdentity.create(state.clusterId().value(), meta.time(), random));
+    RootCa ca = identity.root(meta.time());
     nodeKeys.found(random);
     FirstNode.certify(request.spec(), state, nodeKeys, ca, meta, random);
     SecretCipher secretCipher = nodeKeys.vault();
@@ -85,8 +90,8 @@ public final class SwarmBootstrap {
             request.spec(),
             ca.tlsInfo(),
             secretCipher.seal(ca.key()),
-            secretCipher.seal(JoinToken.create(ca.certificate(), random)),
-            secretCipher.seal(JoinToken.create(ca.certificate(), random)),
+            secretCipher.seal(identity.workerToken()),
+            secretCipher.seal(identity.managerToken()),
             request.addressPools(),
             request.subnetSize(),
             request.dataPathPort());
@@ -116,8 +121,9 @@ public final class SwarmBootstrap {
     Files.createDirectories(folder);
     new OwnAddress(folder)
         .choose(AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
+    SwarmIdentity identity = request.identity();
     return FirstNode.state(
-        new ClusterId(new IdSource(new SecureRandom()).next()),
+        new ClusterId(identity == null ? new IdSource(new SecureRandom()).next() : identity.id()),
         listen,
         new AdvertiseAddress.HostPort(advertise.host(), port),
         request.dataPathHost());

@@ -209,6 +209,16 @@ components:
         Availability: { type: string }
         DefaultAddrPool: { type: array, items: { type: string } }
         SubnetSize: { type: integer }
+        SkepIdentity:
+          type: object
+          description: the ID, the root CA in PEM and the join tokens, if they are chosen in advance
+          required: [ID, RootCertificate, RootKey, WorkerToken, ManagerToken]
+          properties:
+            ID: { type: string }
+            RootCertificate: { type: string }
+            RootKey: { type: string }
+            WorkerToken: { type: string }
+            ManagerToken: { type: string }
     JoinRequest:
       type: object
       required: [ListenAddr, RemoteAddrs, JoinToken]
