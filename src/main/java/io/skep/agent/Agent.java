@@ -98,6 +98,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       UsageSampler usage,
       NodeVolumes volumes,
       HostCheck hostCheck,
+      Path migration,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
     this.conditions = new OwnConditions(context, calls, hostCheck);
@@ -113,7 +114,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.clock = clock;
     this.tasks = new TaskControllers(context, steps, monitor);
     this.questions =
-        new LeaderQuestions(node, context.getSelf(), calls, tasks, steps, volumes, usage, networks);
+        new LeaderQuestions(
+            node, context.getSelf(), calls, tasks, steps, volumes, usage, networks, migration);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
@@ -137,6 +139,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       NodeVolumes volumes,
       HostCheck hostCheck,
       Path folder,
+      Path migration,
       InstantSource clock) {
     TaskStore store = new TaskStore(folder);
     return Behaviors.setup(
@@ -154,7 +157,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           Agent agent =
               new Agent(
                   context, node, settings, calls, clock, steps, store, networks, usage, volumes,
-                  hostCheck, monitor);
+                  hostCheck, migration, monitor);
           return StoreLoading.then(steps.load(), agent::start, calls::close);
         });
   }

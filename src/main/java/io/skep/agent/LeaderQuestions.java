@@ -5,16 +5,21 @@ import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
+import io.skep.files.Directories;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.DispatcherMessage;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Passes the leader's questions to the parts of the agent that can answer. Used by the agent only.
+ *
+ * @param migration the directory in which {@code skep migrate} keeps the way back to Docker Swarm
  */
 record LeaderQuestions(
     NodeId node,
@@ -24,7 +29,8 @@ record LeaderQuestions(
     TaskSteps steps,
     NodeVolumes volumes,
     UsageSampler usage,
-    ContainerNetworks networks) {
+    ContainerNetworks networks,
+    Path migration) {
 
   void answer(AgentMessage.Ask ask) {
     CompletableFuture<AgentAnswer> answering =
@@ -35,6 +41,7 @@ record LeaderQuestions(
           case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
+          case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };
     var _ =
@@ -42,6 +49,15 @@ record LeaderQuestions(
             .exceptionally(failure -> new AgentAnswer.Unable(words(failure)))
             .thenAccept(
                 answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));
+  }
+
+  private AgentAnswer finishMigration() {
+    try {
+      Directories.delete(migration);
+      return new AgentAnswer.Done();
+    } catch (IOException e) {
+      return new AgentAnswer.Unable(e.toString());
+    }
   }
 
   private static String words(Throwable failure) {

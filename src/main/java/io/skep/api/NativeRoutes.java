@@ -12,6 +12,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
+import io.skep.api.migration.MigrationRoutes;
 import io.skep.api.node.AddressRoutes;
 import io.skep.api.node.DrainPlanRoutes;
 import io.skep.api.node.DrainRoutes;
@@ -56,6 +57,7 @@ public final class NativeRoutes {
     new OutputRoutes(gate, reader).addTo(routes);
     new LineRoutes(gate, reader).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
+    new MigrationRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate).addTo(routes);
     new PromotionRoutes(gate).addTo(routes);

@@ -58,7 +58,8 @@ public enum Feature {
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),
-  START_AFTER(4, "label io.skep.start-after");
+  START_AFTER(4, "label io.skep.start-after"),
+  MIGRATION(4, "skep migrate finish", "only upgraded nodes are asked");
 
   private final int format;
   private final String title;

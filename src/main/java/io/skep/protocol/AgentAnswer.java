@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = HostReport.class, name = "host"),
   @JsonSubTypes.Type(value = UsageReport.class, name = "usage"),
   @JsonSubTypes.Type(value = AgentAnswer.Found.class, name = "inventory"),
+  @JsonSubTypes.Type(value = AgentAnswer.Done.class, name = "done"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -36,10 +37,14 @@ public sealed interface AgentAnswer
         AgentAnswer.Routes,
         AgentAnswer.PortRoutes,
         AgentAnswer.Found,
+        AgentAnswer.Done,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
   record Unable(String reason) implements AgentAnswer {}
+
+  /** The node has done what it was asked. */
+  record Done() implements AgentAnswer {}
 
   /** What the host has of the things that were asked for. */
   record Found(Inventory inventory) implements AgentAnswer {}

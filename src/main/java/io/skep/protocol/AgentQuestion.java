@@ -28,10 +28,14 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.MountVolume.class, name = "mount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.UnmountVolume.class, name = "unmount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadInventory.class, name = "read-inventory"),
+  @JsonSubTypes.Type(value = AgentQuestion.FinishMigration.class, name = "finish-migration"),
 })
 public sealed interface AgentQuestion {
   /** Which of these things does the host have? Nodes before format 4 are not asked. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}
+
+  /** Delete what the host keeps for its way back to Docker Swarm. Not asked before format 4. */
+  record FinishMigration() implements AgentQuestion {}
 
   /**
    * What has a failed task written last? Only asked in a swarm of format 3.

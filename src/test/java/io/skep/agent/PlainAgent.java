@@ -33,6 +33,7 @@ public final class PlainAgent {
         new NodeVolumes(VolumeDrivers.NONE, engine, clock),
         List::of,
         folder,
+        folder.resolve("migration"),
         clock);
   }
 }

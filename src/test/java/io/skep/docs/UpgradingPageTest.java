@@ -67,6 +67,7 @@ final class UpgradingPageTest {
       case HOST_CHECKS -> "firewalls.md";
       case NODE_CONDITIONS -> "node-failures.md#when-a-node-is-sick";
       case TASK_PROBES -> "node-failures.md";
+      case MIGRATION -> "migrating.md";
       case DATA_HOSTS, START_AFTER -> "volumes.md#data-that-are-there-already";
     };
   }

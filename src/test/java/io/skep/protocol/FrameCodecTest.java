@@ -82,6 +82,8 @@ final class FrameCodecTest {
                 null)),
         new Frame.Ask(8, new AgentQuestion.TryPaths(2, List.of("n1"), List.of())),
         new Frame.Ask(9, new AgentQuestion.ClosePaths(2)),
+        new Frame.Ask(9, new AgentQuestion.FinishMigration()),
+        new Frame.Answer(9, new AgentAnswer.Done()),
         new Frame.Ask(9, new AgentQuestion.ReadInventory(InventoryQuery.ofVolumes(List.of("db")))),
         new Frame.Answer(
             9,

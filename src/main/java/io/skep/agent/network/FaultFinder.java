@@ -87,11 +87,7 @@ final class FaultFinder implements AutoCloseable {
         case AgentQuestion.ReadRoutes wanted -> routes.read(wanted, containers.last());
         case AgentQuestion.ReadPort wanted -> routes.read(wanted);
         case AgentQuestion.ReadHost wanted -> host.report(wanted);
-        case AgentQuestion.ReadUsage _ -> new AgentAnswer.Unable("networks keep no usage");
-        case AgentQuestion.ReadOutput _ -> new AgentAnswer.Unable("networks keep no output");
-        case AgentQuestion.MountVolume _, AgentQuestion.UnmountVolume _ ->
-            new AgentAnswer.Unable("networks have no volumes");
-        case AgentQuestion.PullImage _ -> new AgentAnswer.Unable("networks pull no images");
+        default -> new AgentAnswer.Unable("the question is not about networks");
       };
     } catch (IOException | RuntimeException e) {
       return new AgentAnswer.Unable(String.valueOf(e.getMessage()));

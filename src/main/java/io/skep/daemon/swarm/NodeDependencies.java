@@ -25,4 +25,10 @@ record NodeDependencies(
     Duties.Outside outside,
     @Nullable ApiSockets sockets,
     NodeImages images,
-    Consumer<NodeRole> renewed) {}
+    Consumer<NodeRole> renewed) {
+
+  /** Returns where {@code skep migrate} keeps this host's way back to Docker Swarm. */
+  Path migration() {
+    return folder.resolveSibling("migration");
+  }
+}

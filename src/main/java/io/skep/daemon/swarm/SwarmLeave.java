@@ -126,6 +126,7 @@ final class SwarmLeave {
                       VolumeDrivers.NONE, around.options().containers(), around.clock()),
                   List::of,
                   around.folder().resolve("agent"),
+                  around.migration(),
                   around.clock()));
       removeContainers(agent, node.actors());
     }

@@ -94,6 +94,7 @@ public final class SwarmNode implements AutoCloseable {
                   volumes,
                   hostCheck,
                   daemon.folder().resolve("agent"),
+                  daemon.migration(),
                   daemon.clock()));
       this.context =
           new NodeContext(

@@ -41,6 +41,16 @@ public record InventoryQuery(
     return new InventoryQuery(List.copyOf(volumes), List.of(), List.of(), List.of(), List.of());
   }
 
+  /** Asks for these volumes and absolute paths, and the containers that write to them. */
+  public static InventoryQuery ofSources(Collection<String> sources) {
+    return new InventoryQuery(
+        sources.stream().filter(source -> !source.startsWith("/")).toList(),
+        sources.stream().filter(source -> source.startsWith("/")).toList(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
   /** Whether there is nothing to ask. */
   public boolean asksNothing() {
     return Stream.of(volumes, paths, ports, projects, services).allMatch(List::isEmpty);

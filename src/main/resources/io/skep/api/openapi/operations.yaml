@@ -114,6 +114,31 @@ paths:
         "409":
           description: some nodes are not upgraded
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  /skep/v1/migration/find-data:
+    post:
+      operationId: findData
+      tags: [Operations]
+      summary: Asks all nodes whether they have these volumes and paths
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/DataQuery" } } }
+      responses:
+        "200":
+          description: the hosts that have each
+          content: { application/json: { schema: { $ref: "#/components/schemas/FoundData" } } }
+        "400":
+          description: the list is missing, or has more than 2,000 entries
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  /skep/v1/migration/finish:
+    post:
+      operationId: finishMigration
+      tags: [Operations]
+      summary: Deletes the state of Docker Swarm that the nodes keep for their way back
+      responses:
+        "200":
+          description: the hosts that still have it
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/FinishedMigration" } }
   /skep/v1/backup:
     post:
       operationId: backUp
@@ -144,6 +169,34 @@ paths:
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
 components:
   schemas:
+    DataQuery:
+      type: object
+      required: [sources]
+      properties:
+        sources:
+          type: array
+          items: { type: string }
+          description: names of volumes, and absolute paths
+    FoundData:
+      type: object
+      required: [hosts, silent]
+      properties:
+        hosts:
+          type: object
+          additionalProperties: { type: array, items: { type: string } }
+          description: the host names for each source
+        silent:
+          type: array
+          items: { type: string }
+          description: the hosts that have not answered
+    FinishedMigration:
+      type: object
+      required: [unfinished]
+      properties:
+        unfinished:
+          type: object
+          additionalProperties: { type: string }
+          description: the reason for each host name
     NodeHealth:
       type: object
       required: [status, parts]

@@ -386,6 +386,8 @@ final class AnswersTest {
       api.get(SKEP + path);
     }
     api.post(SKEP + "/upgrade/finish");
+    api.post(SKEP + "/migration/find-data", "{'sources':['data','/srv']}");
+    api.post(SKEP + "/migration/finish");
     String recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();
     api.post(SKEP + "/backup", "{'recipients':['%s']}".formatted(recipient));
     for (String path :
