@@ -1,6 +1,7 @@
 package io.skep.access;
 
 import io.skep.model.Immutable;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.TaskSpec;
@@ -54,6 +55,8 @@ final class HostAccess {
     return task.pluginSpec() != null
         || task.networkAttachmentSpec() != null
         || DeviceLabel.isAsked(task)
+        || ContainerOption.of(task).entrySet().stream()
+            .anyMatch(option -> option.getKey().reachesOut(option.getValue()))
         || (task.containerSpec() != null && isGivenBy(task.containerSpec()))
         || networks.stream().anyMatch(network -> "host".equals(network.driver()));
   }

@@ -215,7 +215,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.EngineSeen.class, this::onEngine)
         .onMessage(AgentEvent.EngineCondition.class, this::onEngineCondition)
         .onMessage(AgentEvent.HostChecked.class, this::onHostChecked)
-        .onMessage(AgentEvent.Happened.class, it -> did(() -> tasks.tell(it.task(), it.word())))
+        .onMessage(AgentEvent.Happened.class, it -> did(() -> tasks.happened(it.task(), it.word())))
         .onMessage(
             AgentEvent.Listed.class,
             it -> did(() -> tasks.listed(it.containers(), managers.isRegistered())))

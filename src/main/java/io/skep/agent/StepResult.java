@@ -16,7 +16,7 @@ record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitsFor)
   /** Nothing has changed. */
   static final StepResult NOTHING = new StepResult(List.of(), false, "");
 
-  /** The container runs, but must be stopped because its health check failed. */
+  /** The container runs, but must be stopped because its health check failed, or it is cut off. */
   static final StepResult UNHEALTHY = new StepResult(List.of(), true, "");
 
   StepResult {

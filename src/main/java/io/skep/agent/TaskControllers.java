@@ -33,6 +33,7 @@ final class TaskControllers {
   private final TaskSteps steps;
   private final ActorRef<EngineMonitor.Command> monitor;
   private final Map<TaskId, ActorRef<TaskMessage>> tasks = new HashMap<>();
+  private final Set<TaskId> followers = new HashSet<>();
   private final NetworksInUse networks = new NetworksInUse();
 
   TaskControllers(
@@ -108,6 +109,15 @@ final class TaskControllers {
     ActorRef<TaskMessage> ref = context.spawnAnonymous(controller);
     context.watchWith(ref, new AgentEvent.ControllerDied(id, ref));
     tasks.put(id, ref);
+    if (SharedContainers.follows(stored.task())) {
+      followers.add(id);
+    }
+  }
+
+  /** Passes on an event of a task's container. Others may live in its namespaces. */
+  void happened(TaskId id, Word word) {
+    tell(id, word);
+    followers.forEach(follower -> tell(follower, Word.LOOK));
   }
 
   boolean knows(TaskId task) {
@@ -156,6 +166,7 @@ final class TaskControllers {
   /** Forgets a task that has been removed. */
   void forget(TaskId task) {
     tasks.remove(task);
+    followers.remove(task);
     networks.remove(task);
     steps.earlier().forget(task);
     releaseNetworks();

@@ -224,7 +224,15 @@ final class TaskSteps {
    * engine.
    */
   CompletableFuture<TaskMessage> create(AssignedTask task, BooleanSupplier dismissed) {
-    return quick(() -> dismissed.getAsBoolean() ? StepResult.NOTHING : work.create(task));
+    return calls.run(
+        settings.call(),
+        () -> {
+          if (dismissed.getAsBoolean()) {
+            return new Done(StepResult.NOTHING);
+          }
+          Optional<String> obstacle = new SharedContainers(engine).obstacle(task);
+          return obstacle.isPresent() ? new Blocked(obstacle.get()) : new Done(work.create(task));
+        });
   }
 
   /**

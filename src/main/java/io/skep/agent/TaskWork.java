@@ -11,6 +11,7 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskStatus;
@@ -143,9 +144,10 @@ final class TaskWork {
     ContainerSpec expanded = TaskTemplates.spec(task, spec(task));
     List<Mount> mounts = sockets.mounts(task, expanded);
     return ContainerRequest.of(
-        task,
-        expanded.expanded(expanded.hostname(), expanded.env(), mounts),
-        files.write(task, expanded, engine::confinement));
+            task,
+            expanded.expanded(expanded.hostname(), expanded.env(), mounts),
+            files.write(task, expanded, engine::confinement))
+        .with(new SharedContainers(engine).resolved(task));
   }
 
   /** Tasks with a container whose secrets and configs were lost when the host restarted. */
@@ -249,6 +251,9 @@ final class TaskWork {
   }
 
   private StepResult whileStarting(AssignedTask task, ContainerView container) {
+    if (new SharedContainers(engine).isLeftBehind(task, container)) {
+      return StepResult.UNHEALTHY;
+    }
     return switch (container.health()) {
       case NONE -> {
         awaitListening(task, container);
@@ -261,7 +266,12 @@ final class TaskWork {
                 new RemoteVolumes(engine).addTo(taskStatuses.starting(message, container), task))
             .waitingFor(WaitMessages.healthCheck(task, container));
       }
-      case UNHEALTHY -> StepResult.UNHEALTHY;
+      case UNHEALTHY ->
+          ComposeService.is(task.spec())
+              ? failingCheck(
+                  new RemoteVolumes(engine)
+                      .addTo(taskStatuses.starting("starting", container), task))
+              : StepResult.UNHEALTHY;
     };
   }
 
@@ -304,7 +314,20 @@ final class TaskWork {
     if (container.phase() != Phase.RUNNING) {
       return StepResult.of(ended(container, "started"));
     }
-    return container.health() == Health.UNHEALTHY ? StepResult.UNHEALTHY : StepResult.NOTHING;
+    if (new SharedContainers(engine).isLeftBehind(task, container)) {
+      return StepResult.UNHEALTHY;
+    }
+    boolean keepsRunning = ComposeService.is(task.spec());
+    return switch (container.health()) {
+      case UNHEALTHY ->
+          keepsRunning ? failingCheck(running(task, container)) : StepResult.UNHEALTHY;
+      case HEALTHY -> keepsRunning ? StepResult.of(running(task, container)) : StepResult.NOTHING;
+      case NONE, STARTING -> StepResult.NOTHING;
+    };
+  }
+
+  private StepResult failingCheck(TaskStatus status) {
+    return StepResult.of(taskStatuses.waiting(status, TaskStatus.CHECK_FAILS));
   }
 
   private StepResult gone(AssignedTask task, String message) {
@@ -315,15 +338,22 @@ final class TaskWork {
             .endedBy(Ending.of(Ending.Kind.REMOVED)));
   }
 
-  /** Stops a container whose health check failed; {@code last} is its status so far. */
+  /** Stops a container that is unhealthy or cut off; {@code last} is its status so far. */
   StepResult stopUnhealthy(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
+    boolean cutOff =
+        found.filter(it -> new SharedContainers(engine).isLeftBehind(task, it)).isPresent();
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
       if (last.isUnhealthy()) {
         networks.withdraw(task.id().value(), grace(task));
       }
       halt(task, found.get().id());
       found = engine.inspect(task.name());
+    }
+    if (cutOff) {
+      return StepResult.of(
+          taskStatuses.failed(
+              TaskStatus.INTERRUPTED, "the container whose namespace it shares has ended", found));
     }
     long code = found.map(ContainerView::exitCode).orElse(0L);
     String words = code == 0 ? TaskStatus.UNHEALTHY : TaskStatuses.exit(code, TaskStatus.UNHEALTHY);

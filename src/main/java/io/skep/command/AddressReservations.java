@@ -28,6 +28,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.HostRoute;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.Endpoints;
+import io.skep.state.FixedAddresses;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -117,8 +118,12 @@ final class AddressReservations {
       SwarmView view = views.get();
       Task task = view.task(id).map(Versioned::value).orElse(null);
       for (NetworkId network : task == null ? List.<NetworkId>of() : networks(view, task)) {
+        Optional<AllocatedAddress> fixed =
+            task == null || OneOff.is(task.serviceId()) || !view.allows(Feature.CONTAINER_OPTIONS)
+                ? Optional.empty()
+                : FixedAddresses.in(view.shared(), task.spec(), network);
         Optional<AllocatedAddress> next =
-            view.shared().addresses().next(network, takenFrom(owner), now);
+            fixed.or(() -> view.shared().addresses().next(network, takenFrom(owner), now));
         if (next.isEmpty() && !view.shared().ingress().equals(Optional.of(network))) {
           return refused(noneLeft(view, network));
         }

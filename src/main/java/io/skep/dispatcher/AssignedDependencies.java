@@ -9,6 +9,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
@@ -52,7 +53,8 @@ final class AssignedDependencies {
         networks.overlays(),
         view.allows(Feature.DEVICES) && DeviceLabel.isAsked(task.spec()),
         task.volumes(),
-        null);
+        null,
+        view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty());
   }
 
   private static String text(@Nullable String given) {

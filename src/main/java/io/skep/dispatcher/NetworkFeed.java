@@ -27,6 +27,7 @@ import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import io.skep.state.AddressAllocations;
 import io.skep.state.Endpoints;
+import io.skep.state.FixedAddresses;
 import io.skep.state.LoggedEvent;
 import io.skep.state.NetworkAddresses;
 import io.skep.state.SharedObjects;
@@ -145,6 +146,7 @@ public final class NetworkFeed {
       parts.add(id.value(), network(before, id), network(after, id), parts.networks::add);
       parts.containers(containers(before, id), containers(after, id));
     }
+    tasks.addAll(UnreadyTasks.beside(before, after, tasks));
     tasks.forEach(id -> parts.add(id.value(), task(before, id), task(after, id), parts.tasks::add));
     return parts.update(after, false);
   }
@@ -261,6 +263,8 @@ public final class NetworkFeed {
         vips.put(vip.network().value(), vip.ip());
       }
     }
+    // Its name must lead to the address that its author has chosen.
+    FixedAddresses.of(view.shared(), spec).forEach(fixed -> vips.remove(fixed.network().value()));
     Map<String, List<String>> aliases = new TreeMap<>();
     for (NetworkAttachment each : Endpoints.networks(spec)) {
       NetworkId network = Endpoints.idOf(each.target(), view.shared());
@@ -301,7 +305,7 @@ public final class NetworkFeed {
         addresses.put(each.network().value(), each.ip());
       }
     }
-    boolean ready = task.isServing();
+    boolean ready = task.isServing() || UnreadyTasks.standsIn(view, task);
     return Optional.of(
         new TaskEndpoint(
             id.value(),

@@ -55,6 +55,9 @@ public enum Feature {
       "following the MTU of the hosts",
       "networks assume 1500, and the MTU option of a new one is that of its containers"),
   INVENTORY(4, "asking a node for its volumes and containers", "only upgraded nodes are asked"),
+  /** Earlier managers stored the labels without asking for any right. */
+  CONTAINER_OPTIONS(4, "a container option"),
+  COMPOSE_CHECKS(4, "letting an unhealthy Compose service run", "only upgraded nodes do so"),
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),

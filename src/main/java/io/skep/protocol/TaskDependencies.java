@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     not checked who set them
  * @param volumes the cluster volumes that the scheduler has chosen for its mounts
  * @param drivers null unless the task needs values from secret drivers
+ * @param options whether the leader vouches for the task's container options, as for its devices
  */
 public record TaskDependencies(
     String hostname,
@@ -33,7 +34,8 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverlayAttachment> overlays,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -66,7 +68,8 @@ public record TaskDependencies(
         overlays,
         false,
         List.of(),
-        null);
+        null,
+        false);
   }
 
   /** Replaces a list that older managers do not send. */
@@ -91,6 +94,7 @@ public record TaskDependencies(
         overlays,
         devices,
         volumes,
-        supply);
+        supply,
+        options);
   }
 }

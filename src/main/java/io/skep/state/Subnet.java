@@ -115,12 +115,27 @@ public record Subnet(
         : Optional.empty();
   }
 
+  /** Returns an auxiliary address as {@code a.b.c.d/n}; empty for any other. */
+  Optional<String> reserved(String ip) {
+    return Ipv4Block.address(ip).filter(this::isAuxiliary).map(this::text);
+  }
+
+  private boolean isAuxiliary(long address) {
+    Map<String, String> others = pool.auxiliaryAddresses();
+    String ip = Ipv4Block.text(address);
+    return others != null
+        && others.containsValue(ip)
+        && !ip.equals(pool.gateway())
+        && address > block.base()
+        && address < block.last();
+  }
+
   Subnet with(long address) {
     return new Subnet(pool, block, range, address, used.plus(address), released.minus(address));
   }
 
   Subnet without(long address, Instant now) {
-    return used.contains(address)
+    return used.contains(address) && !isAuxiliary(address)
         ? new Subnet(pool, block, range, cursor, used.minus(address), released.plus(address, now))
         : this;
   }

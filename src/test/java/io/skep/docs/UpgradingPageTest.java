@@ -61,6 +61,8 @@ final class UpgradingPageTest {
       case IMAGE_CLEANUP -> "image-cleanup.md";
       case LAST_OUTPUT -> "last-output.md";
       case PULLS_AHEAD -> "updates.md#images-are-pulled-ahead";
+      case CONTAINER_OPTIONS -> "compose-files.md#container-options";
+      case COMPOSE_CHECKS -> "compose-files.md#health-checks";
       case USAGE -> "usage.md";
       case HOST_MTU -> "networking.md#mtu";
       case TASK_WAYS -> "networking.md#troubleshooting";

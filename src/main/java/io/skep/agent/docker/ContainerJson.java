@@ -38,6 +38,7 @@ final class ContainerJson {
     json.process(request.spec());
     json.surroundings(request.spec());
     json.body.set("HostConfig", HostConfigJson.of(request));
+    OptionsJson.addTo(json.body, request);
     if (request.labels().containsKey(OneOff.LABEL)) {
       json.oneOff();
     }

@@ -7,6 +7,9 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.NodeResolver;
+import io.skep.model.OneOff;
+import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.LocalNetwork;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
 import java.util.ArrayList;
@@ -46,6 +49,11 @@ final class ContainerNetworking {
    * cannot join.
    */
   List<Joined> prepare(ContainerRequest request, ObjectNode body) {
+    String own = request.options().get(ContainerOption.NETWORK);
+    if (own != null) {
+      body.withObject("/HostConfig").put("NetworkMode", own);
+      return List.of();
+    }
     // Overlays are made first, so that the engine chooses other subnets for its own bridges.
     List<EngineOverlay> overlays =
         request.overlays().stream().map(each -> made.ensure(each.network())).toList();
@@ -55,6 +63,13 @@ final class ContainerNetworking {
       JsonNode network = find(Objects.requireNonNullElse(attachment.target(), ""));
       String name = EngineNetworks.name(network);
       joined.add(new Joined(name, name, endpoint(attachment.aliases(), attachment.driverOpts())));
+      ways.add(new WayOut(OverlayJson.wayOut(network), 0));
+    }
+    for (LocalNetwork local :
+        LocalNetwork.parse(request.options().getOrDefault(ContainerOption.LOCAL_NETWORKS, ""))) {
+      JsonNode network = find(local.name());
+      String name = EngineNetworks.name(network);
+      joined.add(new Joined(name, name, endpoint(local, request)));
       ways.add(new WayOut(OverlayJson.wayOut(network), 0));
     }
     for (NodeNetwork each : request.made()) {
@@ -106,6 +121,16 @@ final class ContainerNetworking {
           "network " + EngineNetworks.name(network) + " belongs to the swarm of the engine itself");
     }
     return network;
+  }
+
+  /** A task of {@code skep run} must not take the names and the address of its service. */
+  private static ObjectNode endpoint(LocalNetwork network, ContainerRequest request) {
+    boolean oneOff = request.labels().containsKey(OneOff.LABEL);
+    ObjectNode endpoint = endpoint(oneOff ? null : network.aliases(), null);
+    if (!oneOff && !network.address().isEmpty()) {
+      endpoint.putObject("IPAMConfig").put("IPv4Address", network.address());
+    }
+    return endpoint;
   }
 
   private static ObjectNode endpoint(

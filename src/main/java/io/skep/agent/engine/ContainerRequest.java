@@ -2,6 +2,7 @@ package io.skep.agent.engine;
 
 import io.skep.model.Immutable;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.NetworkAttachment;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param mesh whether the container publishes ports in the routing mesh
  * @param files the mounts of its secrets and configs
  * @param publishing the addresses of the node on which its ports are published
+ * @param options with a container in the place of each service that they name
  */
 public record ContainerRequest(
     String name,
@@ -49,7 +51,8 @@ public record ContainerRequest(
     boolean mesh,
     List<Mount> files,
     PublishLabels publishing,
-    DeviceLabel devices) {
+    DeviceLabel devices,
+    Map<ContainerOption, String> options) {
   /** Copies the collections. */
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
@@ -59,6 +62,41 @@ public record ContainerRequest(
     made = List.copyOf(made);
     overlays = List.copyOf(overlays);
     files = List.copyOf(files);
+    options = Map.copyOf(options);
+  }
+
+  /** A request without options. */
+  public ContainerRequest(
+      String name,
+      Map<String, String> labels,
+      ContainerSpec spec,
+      @Nullable ResourceRequirements resources,
+      List<GenericResource> generic,
+      @Nullable LogDriver logDriver,
+      List<PortConfig> hostPorts,
+      List<NetworkAttachment> networks,
+      List<NodeNetwork> made,
+      List<OverlayAttachment> overlays,
+      boolean mesh,
+      List<Mount> files,
+      PublishLabels publishing,
+      DeviceLabel devices) {
+    this(
+        name,
+        labels,
+        spec,
+        resources,
+        generic,
+        logDriver,
+        hostPorts,
+        networks,
+        made,
+        overlays,
+        mesh,
+        files,
+        publishing,
+        devices,
+        Map.of());
   }
 
   /**
@@ -98,6 +136,27 @@ public record ContainerRequest(
         mesh,
         files,
         publishing,
+        others,
+        options);
+  }
+
+  /** The same container with other options. */
+  public ContainerRequest with(Map<ContainerOption, String> others) {
+    return new ContainerRequest(
+        name,
+        labels,
+        spec,
+        resources,
+        generic,
+        logDriver,
+        hostPorts,
+        networks,
+        made,
+        overlays,
+        mesh,
+        files,
+        publishing,
+        devices,
         others);
   }
 
@@ -117,7 +176,8 @@ public record ContainerRequest(
         false,
         files,
         publishing,
-        devices);
+        devices,
+        options);
   }
 
   /** The ports to publish through the ingress network on every node. */

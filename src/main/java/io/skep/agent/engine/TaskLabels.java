@@ -67,6 +67,9 @@ public final class TaskLabels {
   /** The ids of the cluster volumes that the container mounts, separated by commas. */
   public static final String VOLUMES = "io.skep.cluster-volumes";
 
+  /** The containers in whose namespaces the container lives, separated by commas. */
+  public static final String NAMESPACES = "io.skep.namespaces";
+
   private TaskLabels() {}
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */

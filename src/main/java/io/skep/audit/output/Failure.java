@@ -34,11 +34,15 @@ public record Failure(
 
   private static final int LONGEST_ERROR = 1000;
 
-  /** Returns the failure of a task; empty if it has not failed, or forbids to keep its output. */
+  /**
+   * Returns the failure of a task or its health check; empty if it has not failed, or forbids to
+   * keep its output.
+   */
   static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
     NodeId node = task.nodeId();
-    Instant time = task.endedAt();
-    if (!task.outcome().hasLastOutput()
+    boolean failsCheck = task.isRunnable() && task.status().failsCheck();
+    Instant time = failsCheck ? task.updatedAt() : task.endedAt();
+    if (!(failsCheck || task.outcome().hasLastOutput())
         || node == null
         || time == null
         || !LastOutputLabel.allows(task.serviceLabels())) {

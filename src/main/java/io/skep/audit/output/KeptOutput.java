@@ -97,7 +97,11 @@ public record KeptOutput(
   /** Whether the output of this failure is missing, and would be among the latest. */
   boolean lacks(Failure failure) {
     return failure.time().isAfter(removedUntil)
-        && entries.stream().noneMatch(entry -> entry.failure().task().equals(failure.task()))
+        && entries.stream()
+            .noneMatch(
+                entry ->
+                    entry.failure().task().equals(failure.task())
+                        && entry.failure().error().equals(failure.error()))
         && (entries.size() < LATEST
             || Failure.NEWEST_FIRST.compare(failure, entries.get(LATEST - 1).failure()) < 0);
   }

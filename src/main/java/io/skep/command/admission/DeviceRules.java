@@ -62,7 +62,7 @@ final class DeviceRules {
   /**
    * The specs from which a container may be created without a further check of anybody's rights.
    */
-  private static Stream<TaskSpec> mayStart(SwarmView view, ServiceId id, Service service) {
+  static Stream<TaskSpec> mayStart(SwarmView view, ServiceId id, Service service) {
     return Stream.concat(
         Stream.concat(Stream.of(service.spec()), Stream.ofNullable(service.previousSpec()))
             .flatMap(spec -> Stream.ofNullable(spec.taskTemplate())),

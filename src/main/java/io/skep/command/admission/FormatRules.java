@@ -25,7 +25,8 @@ public final class FormatRules {
   /** Returns why a command to any entity must be refused; empty if the format allows it. */
   public static Optional<Rejection> against(SwarmView view, Object command) {
     if (command instanceof FinishUpgrade(int format)) {
-      return DeviceRules.againstFormat(view, format);
+      return DeviceRules.againstFormat(view, format)
+          .or(() -> OptionRules.againstFormat(view, format));
     }
     if (command instanceof CreatePayload create
         && create.spec().hasDriver()

@@ -64,6 +64,9 @@ public record TaskStatus(
   public static final String CONTAINER_ENDED =
       "its container has ended; waiting for the node's engine and daemon to report how";
 
+  /** The error of a {@link ComposeService} whose health check fails, which does not stop it. */
+  public static final String CHECK_FAILS = "its health check fails";
+
   /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
@@ -77,7 +80,12 @@ public record TaskStatus(
 
   /** Whether the task runs, and its health check has not failed since. */
   public boolean runsWell() {
-    return state == TaskState.RUNNING && !isUnhealthy() && !hasLostContainer();
+    return state == TaskState.RUNNING && !isUnhealthy() && !failsCheck() && !hasLostContainer();
+  }
+
+  /** Whether its error is {@link #CHECK_FAILS}. */
+  public boolean failsCheck() {
+    return CHECK_FAILS.equals(err);
   }
 
   /** Whether the task is in state running with the error {@link #CONTAINER_ENDED}. */

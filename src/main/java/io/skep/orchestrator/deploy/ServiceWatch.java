@@ -7,8 +7,10 @@ import io.skep.entity.task.TaskOutcome;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.JobRuns;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the {@link Readiness} of a service from its tasks. */
 final class ServiceWatch {
   private static final int MOST_RESTARTS = 3;
+  private static final Duration RECOVERY = Duration.ofSeconds(30);
 
   private final SwarmView view;
   private final Deployment deployment;
@@ -66,7 +69,13 @@ final class ServiceWatch {
 
   /** Whether one of its containers has started. */
   boolean hasStarted() {
-    return tasks().anyMatch(task -> isContainerStarting(task) || task.runningAt() != null);
+    return tasks().anyMatch(task -> hasProcess(task) || task.runningAt() != null);
+  }
+
+  /** A task is starting before its engine has begun, and what depends on it may not try twice. */
+  private static boolean hasProcess(Task task) {
+    ContainerStatus container = task.status().containerStatus();
+    return isContainerStarting(task) && container != null && container.pid() != 0;
   }
 
   private static boolean isContainerStarting(Task task) {
@@ -149,6 +158,10 @@ final class ServiceWatch {
           State.FAILED, "a task has " + how + ", and its restart policy allows no other");
     }
     List<Task> live = awaited.stream().filter(Task::isWanted).toList();
+    if (failingChecks().anyMatch(limit -> !now.isBefore(limit))) {
+      return is(
+          State.FAILED, TaskStatus.CHECK_FAILS + "; with --no-rollback it would keep running");
+    }
     if (!isPlanned || live.stream().anyMatch(task -> !task.isServing())) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
@@ -236,7 +249,17 @@ final class ServiceWatch {
   }
 
   private @Nullable Instant nextTimeout() {
-    return starting().map(this::timeout).min(Instant::compareTo).orElse(null);
+    return Stream.concat(starting().map(this::timeout), failingChecks())
+        .filter(now::isBefore)
+        .min(Instant::compareTo)
+        .orElse(null);
+  }
+
+  /** Until when each task may recover that keeps running although its health check fails. */
+  private Stream<Instant> failingChecks() {
+    return wanted()
+        .filter(task -> task.status().failsCheck() && isCurrent(task))
+        .map(task -> task.updatedAt().plus(RECOVERY));
   }
 
   private boolean mayLeavePending() {
@@ -317,7 +340,11 @@ final class ServiceWatch {
     return wanted()
         .filter(task -> task.lacksNode() || VolumeWait.of(task).isPresent())
         .findFirst()
-        .or(() -> wanted().filter(task -> task.status().isWaiting()).findFirst())
+        .or(
+            () ->
+                wanted()
+                    .filter(task -> task.status().isWaiting() || task.status().failsCheck())
+                    .findFirst())
         .map(task -> " (" + task.status().err() + ")")
         .orElseGet(this::lastError);
   }

@@ -5,6 +5,8 @@ import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
@@ -39,8 +41,17 @@ public final class OwnLabels {
   private static final List<String> OPTIONS =
       List.of(Autoscaling.PREFIX, Schedule.LABEL + ".", CanaryPolicy.LABEL + ".");
 
+  private static final List<String> ONLY_ON_CONTAINERS =
+      Stream.concat(
+              Stream.of(DeviceLabel.LABEL, ComposeService.LABEL),
+              Stream.of(ContainerOption.values()).map(ContainerOption::label))
+          .toList();
+
   private static final List<String> ALSO_ON_CONTAINERS =
-      List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE, DeviceLabel.LABEL);
+      Stream.concat(
+              Stream.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE),
+              ONLY_ON_CONTAINERS.stream())
+          .toList();
 
   /** All that have a meaning on a service or its containers. */
   static final List<String> KNOWN =
@@ -165,12 +176,13 @@ public final class OwnLabels {
     String trouble =
         switch (key) {
           case APPROVAL -> value.equals("required") ? "" : "protects nothing (expected: required)";
-          case DeviceLabel.LABEL ->
-              "has no effect on a service (expected: on its containers, by --container-label)";
           case MASQUERADE -> value.matches("true|false") ? "" : "has no effect (expected: true)";
           case CPU -> value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
           case MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";
-          default -> "";
+          default ->
+              ONLY_ON_CONTAINERS.contains(key)
+                  ? "has no effect on a service (expected: on its containers, by --container-label)"
+                  : "";
         };
     return trouble.isEmpty()
         ? Optional.empty()

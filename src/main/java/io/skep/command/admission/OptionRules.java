@@ -1,0 +1,111 @@
+package io.skep.command.admission;
+
+import io.skep.entity.service.Service;
+import io.skep.model.Feature;
+import io.skep.model.Rejection;
+import io.skep.model.ServiceId;
+import io.skep.model.address.AllocatedAddress;
+import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.state.Endpoints;
+import io.skep.state.FixedAddresses;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ensures that each {@link ContainerOption} in effect is valid, and was set with the rights that it
+ * needs. Earlier releases let anybody store the labels, so none of theirs may pass into the format
+ * that honours them.
+ */
+final class OptionRules {
+  private OptionRules() {}
+
+  /** Checks a spec that takes effect, also an earlier one. */
+  static Optional<Rejection> against(
+      SwarmView view, ServiceId id, @Nullable Service before, ServiceSpec spec) {
+    Map<ContainerOption, String> wanted = ContainerOption.of(spec.taskTemplate());
+    if (wanted.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!view.allows(Feature.CONTAINER_OPTIONS)) {
+      return before != null && wanted.equals(ContainerOption.of(before.spec().taskTemplate()))
+          ? Optional.empty()
+          : Optional.of(Feature.CONTAINER_OPTIONS.refusal());
+    }
+    return ContainerOption.fault(wanted)
+        .or(() -> secondNetwork(wanted, spec))
+        .or(
+            () ->
+                FixedAddresses.asked(spec.taskTemplate()).stream()
+                    .flatMap(ip -> unavailable(view, id, spec, ip).stream())
+                    .findFirst())
+        .map(Rejection.class::cast);
+  }
+
+  /** A container that should be closed in, or use another's network, must have no other way. */
+  private static Optional<SpecFault> secondNetwork(
+      Map<ContainerOption, String> options, ServiceSpec spec) {
+    return Optional.ofNullable(options.get(ContainerOption.NETWORK))
+        .filter(
+            _ ->
+                !Endpoints.needsNothing(spec)
+                    || options.containsKey(ContainerOption.LOCAL_NETWORKS))
+        .map(
+            value ->
+                SpecFault.unreadable(
+                    "label %s: %s (expected: no networks and no published ports beside it)"
+                        .formatted(ContainerOption.NETWORK.label(), value)));
+  }
+
+  private static Optional<SpecFault> unavailable(
+      SwarmView view, ServiceId id, ServiceSpec spec, String ip) {
+    List<String> reserved =
+        FixedAddresses.of(view.shared(), spec).stream().map(AllocatedAddress::ip).toList();
+    Optional<String> expected =
+        reserved.contains(ip)
+            ? view.services().entrySet().stream()
+                .filter(other -> !other.getKey().equals(id))
+                .map(other -> other.getValue().value().spec().taskTemplate())
+                .filter(other -> FixedAddresses.asked(other).contains(ip))
+                .findAny()
+                .map(_ -> "one that no other service has")
+            : Optional.of(
+                "one that a network of the service reserves; create the network again, with"
+                    + " --aux-address NAME="
+                    + ip
+                    + " unless the stack declares it");
+    return expected.map(
+        words -> SpecFault.unreadable("fixed address: %s (expected: %s)".formatted(ip, words)));
+  }
+
+  /** Refuses to finish an upgrade by which services would gain options. */
+  static Optional<Rejection> againstFormat(SwarmView view, int format) {
+    if (view.allows(Feature.CONTAINER_OPTIONS) || !Feature.CONTAINER_OPTIONS.isIn(format)) {
+      return Optional.empty();
+    }
+    String names =
+        view.services().entrySet().stream()
+            .filter(
+                each ->
+                    DeviceRules.mayStart(view, each.getKey(), each.getValue().value())
+                        .anyMatch(task -> !ContainerOption.of(task).isEmpty()))
+            .map(each -> each.getValue().value().name())
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new SpecFault(
+                true,
+                Rejection.Code.FAILED_PRECONDITION,
+                ("these services would gain container options: %s (expected: no container label"
+                        + " io.skep.option.* in a spec, a previous spec or a task; remove the labels, then run"
+                        + " 'docker service update --force')")
+                    .formatted(names)));
+  }
+}

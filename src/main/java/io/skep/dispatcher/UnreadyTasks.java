@@ -1,0 +1,59 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.state.SwarmView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Lets a {@link ComposeService} be reached before it is healthy, as under Compose. While one of its
+ * tasks is healthy, the others get no connections, so that an update loses none.
+ */
+final class UnreadyTasks {
+  private UnreadyTasks() {}
+
+  /** Whether a task gets connections although its health check does not pass. */
+  static boolean standsIn(SwarmView view, Task task) {
+    return isUnready(task)
+        && view.tasksOf(task.serviceId()).stream()
+            .noneMatch(id -> view.task(id).orElseThrow().value().isServing());
+  }
+
+  /** Returns the tasks for which that may have changed with these other tasks. */
+  static List<TaskId> beside(SwarmView before, SwarmView after, Collection<TaskId> changed) {
+    return changed.stream()
+        .flatMap(id -> Stream.concat(before.task(id).stream(), after.task(id).stream()))
+        .filter(task -> task.value().isServing())
+        .map(task -> task.value().serviceId())
+        .distinct()
+        .filter(service -> isOfCompose(after, service))
+        .flatMap(service -> after.tasksOf(service).stream())
+        .filter(id -> isUnready(after.task(id).orElseThrow().value()))
+        .toList();
+  }
+
+  /** An update may lead to such a spec, or away from it. */
+  private static boolean isOfCompose(SwarmView view, ServiceId id) {
+    return view.service(id).stream()
+        .flatMap(each -> Stream.of(each.value().spec(), each.value().previousSpec()))
+        .filter(Objects::nonNull)
+        .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
+        .anyMatch(ComposeService::is);
+  }
+
+  private static boolean isUnready(Task task) {
+    ContainerStatus container = task.status().containerStatus();
+    return task.isRunnable()
+        && !task.isServing()
+        && !task.status().hasLostContainer()
+        && container != null
+        && container.pid() != 0
+        && ComposeService.is(task.spec());
+  }
+}

@@ -1,0 +1,28 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.container.ContainerSpec;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The container label of a task that behaves as under Docker Compose. A failing health check does
+ * not stop it, it gets connections while its service has no healthy task, and within it the
+ * service's name, which is the label's value, stands for its own address.
+ */
+public final class ComposeService {
+  public static final String LABEL = "io.skep.compose.service";
+
+  private ComposeService() {}
+
+  /** Whether the task has the label. */
+  public static boolean is(TaskSpec task) {
+    ContainerSpec container = task.containerSpec();
+    return container != null && !name(container.labels()).isEmpty();
+  }
+
+  /** Returns the name in the labels of a container's spec; empty if there is none. */
+  public static String name(@Nullable Map<String, String> labels) {
+    String name = labels == null ? null : labels.get(LABEL);
+    return name != null && name.matches("[\\w.-]{1,253}") ? name : "";
+  }
+}

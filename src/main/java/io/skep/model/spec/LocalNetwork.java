@@ -1,0 +1,45 @@
+package io.skep.model.spec;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A network that the engine of a task's node has by itself, such as a bridge that plain containers
+ * share. In {@link ContainerOption#LOCAL_NETWORKS} it is written {@code NAME[@ADDRESS] [ALIAS...]}.
+ *
+ * @param address empty if the engine chooses it
+ */
+public record LocalNetwork(String name, String address, List<String> aliases) {
+  static final String SYNTAX =
+      ContainerOption.Syntax.NAME
+          + "(?:@"
+          + ContainerOption.Syntax.IPV4
+          + ")?(?: "
+          + ContainerOption.Syntax.NAME
+          + ")*+";
+
+  /** Copies the list. */
+  public LocalNetwork {
+    aliases = List.copyOf(aliases);
+  }
+
+  /** Reads a valid value of the option, or an empty one. */
+  public static List<LocalNetwork> parse(String value) {
+    return Stream.of(value.split(",", -1))
+        .filter(entry -> !entry.isEmpty())
+        .map(entry -> List.of(entry.split(" ", -1)))
+        .map(
+            words -> {
+              String[] place = words.getFirst().split("@", 2);
+              return new LocalNetwork(
+                  place[0], place.length > 1 ? place[1] : "", words.subList(1, words.size()));
+            })
+        .toList();
+  }
+
+  /** Returns its entry in the option. */
+  public String text() {
+    return (name + (address.isEmpty() ? "" : "@" + address) + " " + String.join(" ", aliases))
+        .strip();
+  }
+}

@@ -1,0 +1,46 @@
+package io.skep.state;
+
+import io.skep.model.NetworkId;
+import io.skep.model.address.AllocatedAddress;
+import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses that every task of a service gets. Each is an auxiliary address of its network, so
+ * nothing else is given it, not even between two tasks.
+ */
+public final class FixedAddresses {
+  private FixedAddresses() {}
+
+  /** Returns the addresses that a task asks for. */
+  public static List<String> asked(@Nullable TaskSpec task) {
+    String value = ContainerOption.of(task).get(ContainerOption.IP);
+    return value == null ? List.of() : List.of(value.split(",", -1));
+  }
+
+  /** Returns the fixed address of a task in a network; empty if it has none there. */
+  public static Optional<AllocatedAddress> in(
+      SharedObjects shared, @Nullable TaskSpec task, NetworkId network) {
+    return asked(task).stream()
+        .flatMap(
+            ip ->
+                shared.addresses().of(network).stream()
+                    .flatMap(there -> there.subnets().stream())
+                    .flatMap(subnet -> subnet.reserved(ip).stream()))
+        .findFirst()
+        .map(cidr -> new AllocatedAddress(network, cidr));
+  }
+
+  /** Returns those that a service has in its networks. */
+  public static List<AllocatedAddress> of(SharedObjects shared, ServiceSpec spec) {
+    return Endpoints.networks(spec).stream()
+        .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), shared)))
+        .flatMap(network -> in(shared, spec.taskTemplate(), network).stream())
+        .toList();
+  }
+}

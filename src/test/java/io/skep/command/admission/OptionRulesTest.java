@@ -1,0 +1,62 @@
+package io.skep.command.admission;
+
+import static io.skep.command.admission.FormatRulesTest.logged;
+import static io.skep.command.admission.FormatRulesTest.swarm;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.model.Rejection;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class OptionRulesTest {
+  private static final ServiceId ID = new ServiceId("s");
+  private static final ClusterCommand FINISH = new ClusterCommand.FinishUpgrade(4);
+
+  @Test
+  void anOptionNeedsTheFourthFormatAndAValidValue() {
+    assertThat(verdict(swarm(3), new CreateService(spec("pid", "host"))))
+        .contains("upgrade finish");
+    assertThat(verdict(swarm(4), new CreateService(spec("pid", "a")))).contains("\"a\" (expected");
+    assertThat(verdict(swarm(4), new CreateService(spec("ip", "10.0.0.2"))))
+        .contains("--aux-address");
+    assertThat(verdict(swarm(4), new CreateService(spec("pid", "host")))).isEmpty();
+  }
+
+  @Test
+  void aLabelOfAnEarlierReleaseHoldsUpTheUpgrade() {
+    SwarmView stored =
+        swarm(3)
+            .apply(
+                logged(
+                    2, "service|s", new ServiceEvent.ServiceCreated(spec("privileged", "true"))));
+
+    assertThat(FormatRules.against(stored, FINISH).orElseThrow().message())
+        .contains("options: web (");
+    assertThat(FormatRules.against(swarm(3), FINISH)).isEmpty();
+  }
+
+  private static String verdict(SwarmView view, ServiceCommand command) {
+    return ServiceRules.of(view, ID, command)
+        .verdict()
+        .apply(view)
+        .map(Rejection::message)
+        .orElse("");
+  }
+
+  private static ServiceSpec spec(String option, String value) {
+    Map<String, ?> container =
+        Map.of("Image", "a", "Labels", Map.of("io.skep.option." + option, value));
+    return new ObjectMapper()
+        .convertValue(
+            Map.of("Name", "web", "TaskTemplate", Map.of("ContainerSpec", container)),
+            ServiceSpec.class);
+  }
+}
