@@ -66,7 +66,7 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
             Payloads.declared(project, "secrets", body.path("secrets")),
             Payloads.declared(project, "configs", body.path("configs")),
             ClusterVolumes.declared(project));
-    model.forEachUnread(UnsupportedKeys::report);
+    model.forEachUnread((value, known) -> UnsupportedKeys.report(project, value, known));
     StackReading reading =
         new StackReading(choice.format().word(), choice.reason(), findings.harmless());
     findings.throwIfRefused(reading);

@@ -1,21 +1,35 @@
 package io.skep.compose;
 
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.Privileges;
 import io.skep.model.spec.container.Ulimit;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the keys of a service that describe its containers. */
 final class Containers {
   private Containers() {}
 
-  static ContainerSpec read(Project project, Value service, List<Mount> mounts) {
+  static ContainerSpec read(Project project, Value service, List<Mount> mounts, Options options) {
     Map<String, String> labels = project.labels(service);
+    Templates templates = new Templates(project, service);
+    if (project.isCompose()) {
+      options.read(project, service);
+      new Sharing(project).addTo(options, service);
+    }
+    if (project.hasComposeRules(service)) {
+      labels.put(ComposeService.LABEL, service.key());
+    } else {
+      warnOfOwnName(service);
+    }
     Devices.addTo(labels, service);
     List<String> added = Security.capabilities(service.get("cap_add"));
     List<String> dropped =
@@ -29,27 +43,32 @@ final class Containers {
     if (cleared && project.format() != FileFormat.STACK && !command.isEmpty()) {
       entrypoint = command;
       command = List.of();
+    } else if (cleared && project.isCompose()) {
+      options.put(ContainerOption.ENTRYPOINT, service.get("entrypoint"), "none");
     } else if (cleared) {
       service.get("entrypoint").ignore("the image's entrypoint stays unless another is named");
     }
     Value score = service.get("oom_score_adj");
+    Privileges privileges = Security.privileges(project, service, options);
+    options.addTo(labels);
+    Value hostname = service.get("hostname");
     return new ContainerSpec(
         ImageName.familiar(service.get("image").text()),
         labels,
         Omitted.ifEmpty(entrypoint),
         Omitted.ifEmpty(command),
-        service.get("hostname").textOrNull(),
-        Omitted.ifEmpty(environment(service.get("environment"))),
+        hostname.text().isEmpty() ? null : templates.text(hostname, hostname.text()),
+        Omitted.ifEmpty(environment(service.get("environment"), templates)),
         service.get("working_dir").textOrNull(),
         service.get("user").textOrNull(),
         Omitted.ifEmpty(service.get("group_add").texts()),
-        Security.privileges(project, service),
+        privileges,
         service.get("init").ifSet(Value::flag),
         service.get("stop_signal").textOrNull(),
         service.get("tty").flag(),
         service.get("stdin_open").flag(),
         service.get("read_only").flag(),
-        Omitted.ifEmpty(mounts),
+        Omitted.ifEmpty(mounts.stream().map(templates::mount).toList()),
         service.get("stop_grace_period").ifSet(Value::nanos),
         service.get("healthcheck").ifSet(Containers::healthcheck),
         Omitted.ifEmpty(service.get("extra_hosts").items().stream().map(Containers::host).toList()),
@@ -64,11 +83,24 @@ final class Containers {
         project.honours(score) ? score.number(-1000, 1000) : 0);
   }
 
-  private static List<String> environment(Value variables) {
+  private static List<String> environment(Value variables, Templates templates) {
     return variables.entries().stream()
-        .map(each -> each.isSet() ? each.key() + "=" + each.text() : each.key())
+        .map(
+            each ->
+                each.isSet() ? each.key() + "=" + templates.text(each, each.text()) : each.key())
         .sorted()
         .toList();
+  }
+
+  /** Under Swarm's rules, a service's name leads only to tasks that are healthy already. */
+  private static void warnOfOwnName(Value service) {
+    Value test = service.get("healthcheck").get("test");
+    Pattern own =
+        Pattern.compile("(//|@|-h ?|--host[= ])" + Pattern.quote(service.key()) + "([:/\\s\"']|$)");
+    if (own.matcher(String.join(" ", test.texts())).find()
+        && !service.get("hostname").text().equals(service.key())) {
+      test.warn("a task cannot reach its own service before it is healthy; use localhost");
+    }
   }
 
   private static Healthcheck healthcheck(Value check) {

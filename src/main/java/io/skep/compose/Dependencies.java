@@ -39,7 +39,10 @@ final class Dependencies {
   Dependencies(Project project) {
     this.project = project;
     this.services = project.model().get("services");
-    List<Edge> edges = services.entries().stream().flatMap(Dependencies::edges).toList();
+    List<Edge> edges =
+        services.entries().stream()
+            .flatMap(each -> Stream.concat(edges(each), implied(each)))
+            .toList();
     if (edges.size() > MOST) {
       services.refuse(edges.size() + " entries in depends_on", "at most " + MOST);
     } else {
@@ -63,6 +66,36 @@ final class Dependencies {
         ? all.items().stream()
             .map(item -> new Edge(service.key(), item.text(), Condition.STARTED, false, true, item))
         : all.entries().stream().map(entry -> edge(service, entry));
+  }
+
+  /** Compose starts a service after those that it links to, and again with those that it shares. */
+  private Stream<Edge> implied(Value service) {
+    if (!project.isCompose()) {
+      return Stream.empty();
+    }
+    return Stream.concat(
+        service.get("links").items().stream()
+            .map(
+                link ->
+                    new Edge(
+                        service.key(),
+                        link.text().split(":", 2)[0],
+                        Condition.STARTED,
+                        false,
+                        true,
+                        link)),
+        new Sharing(project)
+            .references(service).stream()
+                .filter(each -> services.has(each.service()))
+                .map(
+                    each ->
+                        new Edge(
+                            service.key(),
+                            each.service(),
+                            Condition.STARTED,
+                            true,
+                            true,
+                            each.origin())));
   }
 
   private static Edge edge(Value service, Value entry) {
@@ -110,8 +143,14 @@ final class Dependencies {
     }
     graph
         .computeIfAbsent(edge.from(), _ -> new TreeMap<>())
-        .put(
-            edge.to(), new Dependency(project.scoped(edge.to()), edge.condition(), edge.restart()));
+        .merge(
+            edge.to(),
+            new Dependency(project.service(edge.to()), edge.condition(), edge.restart()),
+            (one, other) ->
+                new Dependency(
+                    one.service(),
+                    one.condition() == Condition.STARTED ? other.condition() : one.condition(),
+                    one.restart() || other.restart()));
     if (edge.condition() == Condition.COMPLETED) {
       awaited.add(edge.to());
     }

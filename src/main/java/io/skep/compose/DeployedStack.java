@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param formats the {@link FileFormat#word} of each of its deployments that is still known and was
  *     not taken back, the newest first; empty for one that Skep 0.3.0 has made
  */
-public record DeployedStack(Map<String, ServiceSpec> services, List<String> formats) {
+public record DeployedStack(
+    Map<String, ServiceSpec> services, List<String> formats, SwarmFacts swarm) {
   /** A stack that is not deployed. */
   public static final DeployedStack NONE = new DeployedStack(Map.of(), List.of());
 
@@ -20,6 +21,11 @@ public record DeployedStack(Map<String, ServiceSpec> services, List<String> form
   public DeployedStack {
     services = Map.copyOf(services);
     formats = List.copyOf(formats);
+  }
+
+  /** A stack in {@link SwarmFacts#ANY}. */
+  public DeployedStack(Map<String, ServiceSpec> services, List<String> formats) {
+    this(services, formats, SwarmFacts.ANY);
   }
 
   boolean isOfCompose() {

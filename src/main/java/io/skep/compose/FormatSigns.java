@@ -51,7 +51,7 @@ public final class FormatSigns {
   }
 
   /** Returns a key of a service's {@code deploy} that means nothing to Compose. */
-  static Optional<String> swarmKey(JsonNode service) {
+  private static Optional<String> swarmKey(JsonNode service) {
     JsonNode deploy = service.path("deploy");
     return among(deploy, "placement", "update_config", "rollback_config", "endpoint_mode", "labels")
         .or(

@@ -1,136 +1,178 @@
 package io.skep.compose;
 
+import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.LocalNetwork;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NetworkRequest;
-import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Converts the networks of services, and the declarations of those that are in use. */
+/** Converts the networks of services. */
 final class Networks {
   private static final Set<String> BUILT_IN = Set.of("default", "bridge", "host", "none");
 
   private final Project project;
-  private final Value declarations;
+  private final Value declared;
+  private final NetworkDeclarations declarations;
+  private final Aliases aliases;
   private final Set<String> used = new TreeSet<>();
 
   Networks(Project project) {
     this.project = project;
-    this.declarations = project.model().get("networks");
+    this.declared = project.model().get("networks");
+    this.declarations = new NetworkDeclarations(project);
+    this.aliases = new Aliases(project);
   }
 
-  List<NetworkAttachment> attachments(Value service) {
+  /** Returns the networks of the swarm that a service joins; others go into its options. */
+  List<NetworkAttachment> attachments(Value service, Options options) {
     Value mode = service.get("network_mode");
-    List<Value> joined = service.get("networks").entries();
-    if (mode.text().matches("bridge|default")) {
-      mode.ignore("the service joins the networks of the stack");
-    } else if (project.format() == FileFormat.STACK
-        && !mode.isBlank()
-        && !mode.text().equals("host")) {
-      mode.ignore(
-          "docker stack deploy does the same, and the service joins the networks of the stack");
-    } else if (project.honours(mode)) {
-      if (mode.text().equals("host") && joined.isEmpty()) {
-        return List.of(new NetworkAttachment("host", null, null));
-      }
-      mode.refuse("either host, or networks; an internal network closes a service in");
+    if (!mode.text().isEmpty() && project.isCompose()) {
+      return inMode(service, mode, options);
     }
-    return (joined.isEmpty() ? List.of(service.get("networks").get("default")) : joined)
-        .stream()
-            .map(network -> attachment(service, network))
-            .sorted(Comparator.comparing(NetworkAttachment::target))
-            .toList();
+    if (mode.text().matches("(?s)none|.*:.*") && !isDeployed(service)) {
+      mode.refuse("--read-as compose; otherwise the service would join the stack's networks");
+    } else if (!mode.isBlank() && !mode.text().equals("host")) {
+      mode.ignore("the service joins the networks of the stack; --read-as compose honours it");
+    } else if (project.honours(mode)) {
+      requireNoNetworks(service, mode);
+      return List.of(new NetworkAttachment("host", null, null));
+    }
+    return joined(service).stream()
+        .flatMap(network -> attachment(service, network, options))
+        .sorted(Comparator.comparing(NetworkAttachment::target))
+        .toList();
   }
 
-  private NetworkAttachment attachment(Value service, Value network) {
+  /** Whether the service runs in the stack's networks already, whatever its file says. */
+  private boolean isDeployed(Value service) {
+    return project.format() == FileFormat.STACK
+        && !project.deployed().isOfCompose()
+        && project.deployed().services().containsKey(project.service(service.key()));
+  }
+
+  private List<NetworkAttachment> inMode(Value service, Value mode, Options options) {
+    requireNoNetworks(service, mode);
+    String name = mode.text().equals("default") ? "bridge" : mode.text();
+    if (name.equals("none")) {
+      options.put(ContainerOption.NETWORK, mode, name);
+    } else if (name.contains(":")) {
+      // Sharing has set the option. The engine refuses these keys beside it.
+      Stream.of("ports", "expose", "hostname", "dns", "extra_hosts")
+          .map(service::get)
+          .filter(key -> !key.isBlank())
+          .forEach(key -> key.refuse("none; set it on the service whose network this one shares"));
+    } else if (BUILT_IN.contains(name) || project.deployed().swarm().hasNetwork().test(name)) {
+      return List.of(new NetworkAttachment(name, null, null));
+    } else {
+      options.add(ContainerOption.LOCAL_NETWORKS, mode, name);
+    }
+    return List.of();
+  }
+
+  private static void requireNoNetworks(Value service, Value mode) {
+    if (!service.get("networks").entries().isEmpty()) {
+      mode.refuse("either network_mode or networks");
+    }
+  }
+
+  private static List<Value> joined(Value service) {
+    List<Value> joined = service.get("networks").entries();
+    return joined.isEmpty() ? List.of(service.get("networks").get("default")) : joined;
+  }
+
+  private Stream<NetworkAttachment> attachment(Value service, Value network, Options options) {
     String key = network.key();
     used.add(key);
     String name =
         project.name(
-            key.equals("default")
-                ? declarations.get(key)
-                : project.declared("networks", key, network));
-    List<String> aliases = new ArrayList<>(network.get("aliases").texts());
+            key.equals("default") ? declared.get(key) : project.declared("networks", key, network));
+    List<String> names = new ArrayList<>(network.get("aliases").texts());
     if (!BUILT_IN.contains(name)) {
-      aliases.add(service.key());
+      names.add(service.key());
+      aliases.of(service.key(), key).stream()
+          .filter(each -> !names.contains(each))
+          .forEach(names::add);
     }
-    return new NetworkAttachment(
-        name, Omitted.ifEmpty(aliases), Omitted.ifEmpty(network.get("driver_opts").mapping()));
+    if (isLocal(key)) {
+      String address = network.get("ipv4_address").text();
+      options.add(
+          ContainerOption.LOCAL_NETWORKS, network, new LocalNetwork(name, address, names).text());
+      return Stream.empty();
+    }
+    if (hasFixedAddress(network)) {
+      fix(service, network, options);
+    }
+    return Stream.of(
+        new NetworkAttachment(
+            name, Omitted.ifEmpty(names), Omitted.ifEmpty(network.get("driver_opts").mapping())));
+  }
+
+  private void fix(Value service, Value network, Options options) {
+    Value address = network.get("ipv4_address");
+    Value deploy = service.get("deploy");
+    if (Math.max(deploy.get("replicas").count(), service.get("scale").count()) > 1
+        || deploy.get("mode").text().startsWith("global")
+        || Stream.of("update_config", "rollback_config")
+            .anyMatch(key -> deploy.get(key).get("order").text().equals("start-first"))) {
+      address.refuse("no fixed address for a service with several tasks at a time");
+    }
+    options.add(ContainerOption.IP, address, address.text());
+    declarations.reserve(network.key(), service.key(), address);
+  }
+
+  private boolean hasFixedAddress(Value network) {
+    return project.isCompose() && !network.get("ipv4_address").text().isEmpty();
+  }
+
+  /** For Compose, an external network is one of the host's engine. */
+  private boolean isLocal(String key) {
+    return project.isCompose()
+        && declared.get(key).get("external").flag()
+        && !project.deployed().swarm().hasNetwork().test(project.name(declared.get(key)));
+  }
+
+  /** Whether the networks of a service work only while it stays on one node. */
+  boolean bindsToHost(Value service) {
+    if (!project.isCompose()) {
+      return false;
+    }
+    String mode = service.get("network_mode").text();
+    return mode.isEmpty()
+        ? joined(service).stream().anyMatch(each -> isLocal(each.key()) || hasFixedAddress(each))
+        : !BUILT_IN.contains(mode) && !project.deployed().swarm().hasNetwork().test(mode);
+  }
+
+  /**
+   * Whether the engine would publish the ports of a service; says why if not. In a swarm, they
+   * would also open a way out of internal networks.
+   */
+  boolean publishes(Value service) {
+    Value ports = service.get("ports");
+    if (!project.isCompose() || ports.isBlank()) {
+      return true;
+    }
+    String mode = service.get("network_mode").text();
+    if (mode.matches("host|none")) {
+      ports.ignoreHarmless("Compose publishes no ports with this network_mode");
+      return false;
+    }
+    if (mode.isEmpty()
+        && project.hasComposeRules(service)
+        && joined(service).stream()
+            .allMatch(each -> declared.get(each.key()).get("internal").flag())) {
+      ports.ignore("Compose publishes no ports of a service that has only internal networks");
+      return false;
+    }
+    return true;
   }
 
   /** Returns the networks to create for the attachments so far. */
   List<NetworkRequest> used() {
-    declarations.entries().stream()
-        .filter(network -> !used.contains(network.key()))
-        .forEach(Value::skipUnused);
-    Map<String, NetworkRequest> requests = new TreeMap<>();
-    for (String key : used) {
-      Value network = declarations.get(key);
-      if (network.get("external").flag()) {
-        network.forEachUnread(
-            (setting, _) -> {
-              if (!setting.isBlank()) {
-                setting.ignore("the network is external");
-              }
-            });
-      } else {
-        requests.put(project.name(network), request(network));
-      }
-    }
-    return List.copyOf(requests.values());
-  }
-
-  private NetworkRequest request(Value network) {
-    if (network.get("enable_ipv4").isSet() && !network.get("enable_ipv4").flag()) {
-      network.get("enable_ipv4").refuse("true; an overlay network always has IPv4");
-    }
-    return new NetworkRequest(
-        project.name(network),
-        driver(network.get("driver")),
-        null,
-        ipam(network.get("ipam")),
-        network.get("internal").flag(),
-        network.get("attachable").flag(),
-        false,
-        network.get("enable_ipv6").flag(),
-        Omitted.ifEmpty(network.get("driver_opts").mapping()),
-        project.labels(network),
-        false,
-        false,
-        null);
-  }
-
-  private static String driver(Value driver) {
-    if (driver.text().equals("bridge")) {
-      driver.ignore("a bridge ends at its node, so this becomes an overlay network");
-      return "overlay";
-    }
-    if (driver.text().matches("macvlan|ipvlan|host|null|none")) {
-      driver.refuse("overlay, or an external network that was created with --scope swarm");
-    }
-    return driver.textOr("overlay");
-  }
-
-  private static NetworkRequest.@Nullable Ipam ipam(Value ipam) {
-    List<IpamPool> pools = ipam.get("config").items().stream().map(Networks::pool).toList();
-    String driver = ipam.get("driver").text();
-    Map<String, String> options = ipam.get("options").mapping();
-    return driver.isEmpty() && pools.isEmpty() && options.isEmpty()
-        ? null
-        : new NetworkRequest.Ipam(driver, Omitted.ifEmpty(options), Omitted.ifEmpty(pools));
-  }
-
-  private static IpamPool pool(Value pool) {
-    return new IpamPool(
-        pool.get("subnet").textOrNull(),
-        pool.get("ip_range").textOrNull(),
-        pool.get("gateway").textOrNull(),
-        Omitted.ifEmpty(pool.get("aux_addresses").mapping()));
+    return declarations.requests(used);
   }
 }

@@ -3,11 +3,33 @@ package io.skep.compose;
 import io.skep.model.display.PlainText;
 import io.skep.model.stack.StackSpec;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A model, and the stack that it is read for. */
 record Project(String stack, Value model, FileFormat format, DeployedStack deployed) {
   String scoped(String key) {
     return stack + "_" + key;
+  }
+
+  /** Returns the full name of a service, which unlike its key cannot have a dot. */
+  String service(String key) {
+    return scoped(isCompose() ? key.replace('.', '-') : key);
+  }
+
+  boolean isCompose() {
+    return format == FileFormat.COMPOSE;
+  }
+
+  /**
+   * Whether a service has Compose's rules for restarts, health checks and templates. One that asks
+   * for rolling updates, another mode or automation relies on Swarm's.
+   */
+  boolean hasComposeRules(Value service) {
+    Value deploy = service.get("deploy");
+    return isCompose()
+        && deploy.get("mode").text().matches("|replicated")
+        && Stream.of("update_config", "rollback_config", "labels")
+            .allMatch(key -> deploy.get(key).isBlank());
   }
 
   /** Returns the full name of a network, volume, secret or config. */

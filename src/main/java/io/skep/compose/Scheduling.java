@@ -20,13 +20,29 @@ final class Scheduling {
 
   private Scheduling() {}
 
-  static ResourceRequirements resources(Value service) {
+  static ResourceRequirements resources(Project project, Value service) {
     Value resources = service.get("deploy").get("resources");
+    ResourceLimits limits = limits(service, resources.get("limits"));
     return new ResourceRequirements(
-        limits(service, resources.get("limits")),
+        limits,
         reservations(service, resources.get("reservations")),
-        null,
-        null);
+        project.isCompose()
+            ? swap(service.get("memswap_limit"), limits == null ? 0 : limits.memoryBytes())
+            : null,
+        project.isCompose()
+            ? service.get("mem_swappiness").ifSet(value -> value.number(0, 100))
+            : null);
+  }
+
+  /** Compose limits the sum of memory and swap, and a spec the swap alone. */
+  private static @Nullable Long swap(Value sum, long memory) {
+    if (sum.text().equals("-1")) {
+      return memory > 0 ? Long.valueOf(-1) : null;
+    }
+    if (sum.bytes() > 0 && (memory == 0 || sum.bytes() < memory)) {
+      sum.refuse("a mem_limit beside it, and at least that much");
+    }
+    return sum.bytes() > 0 ? Long.valueOf(sum.bytes() - memory) : null;
   }
 
   private static @Nullable ResourceLimits limits(Value service, Value limits) {
@@ -68,14 +84,14 @@ final class Scheduling {
     return cpus.decimal(MOST_CPUS).movePointRight(9).longValue();
   }
 
-  static Placement placement(Value service) {
+  static Placement placement(Value service, List<String> constraints) {
     Value placement = service.get("deploy").get("placement");
     List<PlacementPreference> preferences =
         placement.get("preferences").items().stream()
             .map(item -> new PlacementPreference(new SpreadOver(item.get("spread").text())))
             .toList();
     return new Placement(
-        Omitted.ifEmpty(placement.get("constraints").texts()),
+        Omitted.ifEmpty(constraints),
         Omitted.ifEmpty(preferences),
         placement.get("max_replicas_per_node").count(),
         service.get("platform").ifSet(Scheduling::platforms));

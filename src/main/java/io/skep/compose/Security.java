@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.container.AppArmorOptions;
 import io.skep.model.spec.container.CredentialSpec;
 import io.skep.model.spec.container.Privileges;
@@ -35,15 +36,23 @@ final class Security {
             .toList();
   }
 
-  static Privileges privileges(Project project, Value service) {
+  static Privileges privileges(Project project, Value service, Options others) {
     List<String> options = new ArrayList<>();
     if (project.honours(service.get("security_opt"))) {
       for (Value item : service.get("security_opt").items()) {
         String option = item.text().replaceFirst("[=:]", ":");
         if (SUPPORTED.matcher(option).matches()) {
           options.add(option);
-        } else {
+        } else if (!project.isCompose()) {
           item.ignore("only no-new-privileges, label, and unconfined seccomp or apparmor apply");
+        } else if (option.startsWith("apparmor:")) {
+          others.put(ContainerOption.APPARMOR, item, option.substring("apparmor:".length()));
+        } else if (option.equals("systempaths:unconfined")) {
+          others.put(ContainerOption.SYSTEMPATHS, item, "unconfined");
+        } else {
+          item.refuse(
+              "no-new-privileges, label, apparmor, or unconfined seccomp or systempaths;"
+                  + " set another seccomp profile in the engine's daemon.json");
         }
       }
     }
@@ -72,7 +81,7 @@ final class Security {
   }
 
   private static @Nullable CredentialSpec credentials(Value spec) {
-    spec.get("config").ignore("it applies only to Windows containers");
+    spec.get("config").ignoreHarmless("it applies only to Windows containers");
     String file = spec.get("file").text();
     String registry = spec.get("registry").text();
     return file.isEmpty() && registry.isEmpty() ? null : new CredentialSpec("", file, registry);

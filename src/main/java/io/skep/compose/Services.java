@@ -3,10 +3,10 @@ package io.skep.compose;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Global;
 import io.skep.model.spec.GlobalJob;
+import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ReplicatedJob;
-import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -14,22 +14,25 @@ import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /** Converts the services of a model. */
 final class Services {
   private final Project project;
   private final Networks networks;
   private final Mounts mounts;
+  private final OneHost oneHost;
   private final Ports ports = new Ports();
 
   Services(Project project, Networks networks) {
     this.project = project;
     this.networks = networks;
     this.mounts = new Mounts(project);
+    this.oneHost = new OneHost(project, networks);
   }
 
   List<StackService> read() {
@@ -37,6 +40,10 @@ final class Services {
     if (services.entries().isEmpty()) {
       services.refuse("none", "at least one service, without a profile or in an enabled one");
     }
+    Set<String> names = new HashSet<>();
+    services.entries().stream()
+        .filter(each -> !names.add(project.service(each.key())))
+        .forEach(each -> each.refuse("a second name with dots or dashes there", "another name"));
     Dependencies dependencies = new Dependencies(project);
     List<StackService> read =
         services.entries().stream()
@@ -59,21 +66,24 @@ final class Services {
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.word());
     }
-    List<PortConfig> published = ports.read(service.get("ports"), labels);
+    List<PortConfig> published =
+        networks.publishes(service) ? ports.read(service.get("ports"), labels) : List.of();
+    Options options = new Options();
+    List<NetworkAttachment> attachments = networks.attachments(service, options);
     TaskSpec task =
         new TaskSpec(
-            Containers.read(project, service, mounts.read(service)),
+            Containers.read(project, service, mounts.read(service), options),
             null,
             null,
-            Scheduling.resources(service),
-            restartPolicy(service, mustComplete),
-            Scheduling.placement(service),
-            networks.attachments(service),
+            Scheduling.resources(project, service),
+            Restarts.read(project, service, mustComplete),
+            Scheduling.placement(service, oneHost.constraints(service)),
+            Omitted.ifEmpty(attachments),
             service.get("logging").ifSet(Services::logDriver),
             0,
             null);
     return new ServiceSpec(
-        project.scoped(service.key()),
+        project.service(service.key()),
         labels,
         task,
         mode(service, mustComplete),
@@ -119,35 +129,5 @@ final class Services {
         config.get("monitor").nanos(),
         config.get("max_failure_ratio").decimal(1).doubleValue(),
         Objects.requireNonNullElse(config.get("order").oneOf("stop-first", "start-first"), ""));
-  }
-
-  private @Nullable RestartPolicy restartPolicy(Value service, boolean mustComplete) {
-    Value policy = service.get("deploy").get("restart_policy");
-    Value restart = service.get("restart");
-    if (policy.isSet()) {
-      restart.ignore("deploy.restart_policy takes precedence");
-      return new RestartPolicy(
-          policy.get("condition").oneOf("none", "on-failure", "any"),
-          policy.get("delay").ifSet(Value::nanos),
-          policy.get("max_attempts").ifSet(Value::count),
-          policy.get("window").ifSet(Value::nanos));
-    }
-    RestartPolicy never = new RestartPolicy("none", null, null, null);
-    return switch (restart.text()) {
-      case "", "no" -> mustComplete || project.honours(restart) ? never : null;
-      case "always", "unless-stopped" -> {
-        if (mustComplete) {
-          restart.ignore("another service waits for this one to complete");
-        }
-        yield mustComplete ? never : new RestartPolicy("any", null, null, null);
-      }
-      case "on-failure" -> new RestartPolicy("on-failure", null, 0L, null);
-      case String text when text.matches("on-failure:\\d{1,9}") ->
-          new RestartPolicy("on-failure", null, Long.valueOf(text.split(":", 2)[1]), null);
-      default -> {
-        restart.refuse("no, always, unless-stopped, on-failure or on-failure:COUNT");
-        yield null;
-      }
-    };
   }
 }

@@ -6,41 +6,56 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Says what becomes of the keys that have no equivalent in a swarm. */
+/** Says what becomes of the keys that no other class has read. */
 final class UnsupportedKeys {
-  /** Keys without which a service still does its work, or that stack files may have. */
-  private static final Map<String, String> IGNORED =
+  /** Keys without which a service does the same. */
+  private static final Map<String, String> HARMLESS =
       table(
           """
-      build: images are not built; push the image first
-      container_name: containers are named after their tasks; use the service's name
+      container_name: containers are named after their tasks; --read-as compose makes it an alias
       expose: services in a network reach all ports of each other
-      links external_links: services in a network reach each other by name and alias
-      privileged: tasks cannot be privileged; use cap_add and devices
-      cgroup_parent cgroupns_mode ipc pid userns_mode: tasks have the engine's default
-      domainname: put the domain into hostname
-      mac_address ipv4_address ipv6_address: the swarm assigns the addresses of tasks
       attach develop: it applies only to docker compose up and watch
       pull_policy pull_refresh_after: each node pulls an image when it needs it
       annotations: use labels
       app_protocol: it is only a hint
-      priority gw_priority: the engine orders the networks of a task
+      cpu_count cpu_percent: it applies only to Windows containers
+      """);
+
+  /** Keys without which a service loses no data and no isolation, and runs no job again. */
+  private static final Map<String, String> IGNORED =
+      table(
+          """
+      build: images are not built; push the image first
+      priority: the engine orders the networks of a task
       selinux: label the path on each node
-      cpu_count cpu_percent cpu_shares cpuset: use deploy.resources
-      blkio_config storage_opt oom_kill_disable: tasks have no such limit
-      mem_swappiness memswap_limit: tasks have the engine's default
+      """);
+
+  /** Keys that a Compose file honours. Stack files may have them, and they have no effect there. */
+  private static final Set<String> OF_COMPOSE =
+      Set.of(
+          """
+      links external_links privileged cgroup_parent cgroupns_mode ipc pid userns_mode domainname
+      ipv4_address cpu_shares cpuset oom_kill_disable mem_swappiness memswap_limit
+      """
+              .split("\\s+"));
+
+  /** Keys that are refused in a Compose file, and have no effect in other files. */
+  private static final Map<String, String> NOT_IN_COMPOSE =
+      table(
+          """
+      mac_address ipv6_address: it follows from the IPv4 address; set ipv4_address
+      gw_priority: keep one network that is not internal
+      blkio_config storage_opt: set the limit for the engine, or for a cgroup_parent
       """);
 
   /** Keys without which a service would be wrong. */
   private static final Map<String, String> REFUSED =
       table(
           """
-      volumes_from: mount a named volume in both services
+      volumes_from device_cgroup_rules runtime cgroup uts: --read-as compose honours it
       volume_driver: name the driver in the top-level volumes
       gpus: list a CDI name such as nvidia.com/gpu=all in devices
-      device_cgroup_rules: list the devices in devices
-      runtime: tasks use the default runtime of their engine
-      cgroup uts cpu_rt_period cpu_rt_runtime: tasks have the engine's default
+      cpu_rt_period cpu_rt_runtime: set it for a cgroup_parent
       pre_start post_start pre_stop: use the entrypoint, or a job in depends_on
       provider models: a swarm runs only containers
       use_api_socket: mount /var/run/docker.sock
@@ -50,16 +65,26 @@ final class UnsupportedKeys {
 
   private UnsupportedKeys() {}
 
-  static void report(Value value, Set<String> known) {
-    String reason = IGNORED.get(value.key());
-    String remedy = REFUSED.get(value.key());
-    if (reason == null && remedy == null) {
-      value.refuse(
-          "unknown key", Spelling.meant(value.key(), known).orElse("a key that Skep supports"));
-    } else if (!value.isBlank() && reason != null) {
+  static void report(Project project, Value value, Set<String> known) {
+    String key = value.key();
+    String remedy = REFUSED.getOrDefault(key, project.isCompose() ? NOT_IN_COMPOSE.get(key) : null);
+    String reason =
+        OF_COMPOSE.contains(key)
+            ? "--read-as compose honours it"
+            : IGNORED.getOrDefault(key, NOT_IN_COMPOSE.get(key));
+    String harmless = HARMLESS.get(key);
+    if (remedy == null && reason == null && harmless == null) {
+      value.refuse("unknown key", Spelling.meant(key, known).orElse("a key that Skep supports"));
+    } else if (value.isBlank()) {
+      value.skip();
+    } else if (remedy != null) {
+      value.refuse("no " + key + "; " + remedy);
+    } else if (reason != null) {
       value.ignore(reason);
-    } else if (!value.isBlank()) {
-      value.refuse("no " + value.key() + "; " + remedy);
+    } else if (key.equals("pull_policy") && value.text().matches("never|build")) {
+      value.ignore("a registry's image takes the place of a local one with the same name");
+    } else if (harmless != null) {
+      value.ignoreHarmless(harmless);
     }
   }
 

@@ -52,7 +52,7 @@ final class ComposeStackTest {
     ComposeStack stack = web(keys);
     assertThat(SpecJson.tree(stack.spec()).findPath(field))
         .hasToString(YAML.readTree(expected).toString());
-    assertThat(stack.warnings()).isEmpty();
+    assertThat(Models.changes(stack)).isEmpty();
   }
 
   @ParameterizedTest
@@ -81,11 +81,11 @@ final class ComposeStackTest {
   @ValueSource(strings = {"{create_host_path: true}", "{}"})
   void saysThatThePathOfABindMountIsNotCreated(String bind) throws IOException {
     String keys = "scale: 1, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
-    assertThat(web(keys.formatted(bind)).warnings())
+    assertThat(Models.changes(web(keys.formatted(bind))))
         .singleElement()
         .asString()
         .contains("services.web.volumes", "/srv/db is not created");
-    assertThat(web(keys.formatted("{create_host_path: false}")).warnings()).isEmpty();
+    assertThat(Models.changes(web(keys.formatted("{create_host_path: false}")))).isEmpty();
   }
 
   @Test
@@ -99,7 +99,7 @@ final class ComposeStackTest {
         services:
           web:
             environment: [PASSWORD=secret]
-            volumes_from: [db]
+            volume_driver: nfs
             deploy: {replicas: -1, mdoe: global}
             stop_grace_period: "\\e[2J"
             secrets: [{source: none}]
@@ -110,7 +110,7 @@ final class ComposeStackTest {
             """
         image: missing (expected: an image that the nodes can pull)
         environment: a list (expected: a mapping, as docker compose config prints it)
-        volumes_from: ["db"] (expected: no volumes_from; mount a named volume in both services)
+        volume_driver: "nfs" (expected: no volume_driver; name the driver in the top-level volumes)
         deploy.replicas: -1 (expected: a whole number from 0 on)
         deploy.mdoe: unknown key (expected: mode)
         stop_grace_period: "\\u001B[2J" (expected: a duration such as 30s or 1m30s)
@@ -130,7 +130,7 @@ final class ComposeStackTest {
           """
       depends_on: {web: {condition: service_healthy}} | cycle web -> web
       depends_on: {db: {condition: service_healthy}} | there is no service db
-      scale: 1, network_mode: 'service:vpn' | network_mode: "service:vpn"
+      scale: 1, network_mode: 'service:vpn' | network_mode: no service "vpn"
       scale: 1, deploy: {replicas: 2} | the same as services.web.deploy.replicas
       ports: [{target: 80, published: 9-8}] | published: "9-8"
       ports: [{target: 80, published: 80, host_ip: '::1'}] | services.web.ports: ::1 (expected:
@@ -192,7 +192,7 @@ final class ComposeStackTest {
     assertThat(SpecJson.tree(services.get(1).spec()).toString())
         .contains("ReplicatedJob", "\"Condition\":\"none\"");
     assertThat(services.getFirst().dependencies()).isEmpty();
-    assertThat(stack.warnings()).singleElement().asString().contains("db -> web -> db");
+    assertThat(Models.changes(stack)).singleElement().asString().contains("db -> web -> db");
   }
 
   @Test

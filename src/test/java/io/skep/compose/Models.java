@@ -37,6 +37,13 @@ final class Models {
     return "{services: {web: {image: a, " + keys + "}}}";
   }
 
+  /** Returns the warnings about what a service does. */
+  static List<String> changes(ComposeStack stack) {
+    return stack.warnings().stream()
+        .filter(line -> !stack.reading().harmless().contains(line))
+        .toList();
+  }
+
   static DeployedStack deployed(ComposeStack stack, String... formats) {
     return new DeployedStack(
         stack.spec().services().stream()

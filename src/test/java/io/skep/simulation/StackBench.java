@@ -141,8 +141,8 @@ final class StackBench {
    */
   Draft draft(DeploymentSpec spec, String config, String services) {
     String model =
-        "compose:\n  volumes: {data: {name: s_data}}\n  configs: {c: {content: %s}}\n  services:\n%s"
-            .formatted(config, services.indent(4));
+        "readAs: '%s'\ncompose:\n  x-skep-format: stack\n  volumes: {data: {name: s_data}}\n  configs: {c: {content: %s}}\n  services:\n%s"
+            .formatted(spec.format() == null ? "" : spec.format(), config, services.indent(4));
     try {
       StackSpec stack = ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec();
       return StackDraft.of(

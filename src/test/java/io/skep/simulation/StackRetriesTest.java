@@ -33,6 +33,20 @@ final class StackRetriesTest {
     }
   }
 
+  @Test
+  void aComposeServiceRunsOncePerDeploymentUntilItHasCompleted() {
+    DeploymentSpec compose = LEAVES.readAs("compose");
+    for (int runs = 1; runs <= 2; runs++) {
+      Draft draft = bench.draft(compose, "one", "a: {image: 'crash:1'}");
+      assertThat(bench.end(bench.start(draft)).state()).isEqualTo(DeploymentState.FAILED);
+      assertThat(bench.swarm.view().tasks()).hasSize(runs);
+    }
+    String seed = "a: {image: 'ends:1'}";
+    assertThat(bench.end(bench.start(bench.draft(compose, "one", seed))).state())
+        .isEqualTo(DeploymentState.SUCCEEDED);
+    assertThat(bench.draft(compose, "one", seed).changes().any()).isFalse();
+  }
+
   private DeploymentId paused(String image) {
     DeploymentId id = bench.start(bench.draft(LEAVES, "one", WEB.formatted(image)));
     bench.end(id);

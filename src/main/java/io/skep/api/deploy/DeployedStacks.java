@@ -1,14 +1,23 @@
 package io.skep.api.deploy;
 
 import io.skep.compose.DeployedStack;
+import io.skep.compose.SwarmFacts;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.node.Node;
+import io.skep.model.Feature;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.Deployments;
+import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds what a swarm has of a stack. */
 final class DeployedStacks {
@@ -31,6 +40,43 @@ final class DeployedStacks {
                         && each.state() != DeploymentState.ROLLED_BACK)
             .stream()
             .map(id -> Objects.requireNonNullElse(all.get(id).orElseThrow().spec().format(), ""))
-            .toList());
+            .toList(),
+        new SwarmFacts(
+            view.allows(Feature.CONTAINER_OPTIONS),
+            name -> Endpoints.idOf(name, view.shared()) != null,
+            hosts(view),
+            hostsOf(view, services.keySet())));
+  }
+
+  /** Every manager must choose the same, so it cannot be the one that has got the request. */
+  private static List<String> hosts(SwarmView view) {
+    return view.nodes().values().stream()
+        .sorted(
+            Comparator.comparing(
+                    (Versioned<Node> node) -> !node.value().isReady() || !node.value().isActive())
+                .thenComparingLong(Versioned::createdIndex))
+        .flatMap(node -> hostname(node.value()))
+        .toList();
+  }
+
+  private static Map<String, String> hostsOf(SwarmView view, Set<String> services) {
+    Map<String, String> hosts = new HashMap<>();
+    for (String name : services) {
+      view.serviceNamed(name).stream()
+          .flatMap(id -> view.tasksOf(id).stream())
+          .flatMap(id -> view.task(id).stream())
+          .filter(task -> task.value().isRunnable())
+          .flatMap(task -> Stream.ofNullable(task.value().nodeId()))
+          .flatMap(id -> view.node(id).stream())
+          .flatMap(node -> hostname(node.value()))
+          .min(String::compareTo)
+          .ifPresent(host -> hosts.put(name, host));
+    }
+    return hosts;
+  }
+
+  private static Stream<String> hostname(Node node) {
+    return Stream.ofNullable(node.description())
+        .flatMap(said -> Stream.ofNullable(said.hostname()));
   }
 }

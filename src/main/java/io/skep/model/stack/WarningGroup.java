@@ -22,7 +22,7 @@ public record WarningGroup(String text, List<String> subjects, boolean changesBe
   /** The subject, the value if it is ignored, and what is said. */
   private static final Pattern PARTS = Pattern.compile("(?s)(\\S+): (?:.*? is (?=ignored: ))?(.*)");
 
-  private static final Pattern OF_SERVICE = Pattern.compile("services\\.([^.]+)\\.(.+)");
+  private static final Pattern OF_SERVICE = Pattern.compile("services\\.(.+)\\.(.+)");
 
   private record Statement(String words, boolean changesBehaviour) {}
 

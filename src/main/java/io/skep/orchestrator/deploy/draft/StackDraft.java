@@ -14,12 +14,14 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.Sealed;
 import io.skep.model.SecretBox;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.Schedule;
@@ -33,6 +35,7 @@ import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.deploy.JobOutcome;
 import io.skep.state.Deployments;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -260,7 +263,8 @@ public final class StackDraft {
             .filter(Dependency::restart)
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
             .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
-    return (isDue || isStuck(id, present)) && task.equals(present.spec().taskTemplate())
+    return (isDue || isStuck(id, present) || isDown(id, present))
+            && task.equals(present.spec().taskTemplate())
         ? spec.withTaskTemplate(task.withForceUpdate(task.forceUpdate() + 1))
         : spec;
   }
@@ -331,6 +335,16 @@ public final class StackDraft {
         .map(Deployment::failure)
         .filter(failure -> id.equals(failure.service()))
         .isPresent();
+  }
+
+  /** Whether it is a service of Compose that has ended badly, and that no policy starts again. */
+  private boolean isDown(ServiceId id, Service service) {
+    List<Task> current =
+        SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
+    return ComposeService.is(DeclaredSpec.task(service.spec()))
+        && !current.isEmpty()
+        && current.stream()
+            .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE);
   }
 
   /** An update also pauses at a program that is meant to end, and has done so. */

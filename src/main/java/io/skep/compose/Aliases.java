@@ -1,0 +1,86 @@
+package io.skep.compose;
+
+import io.skep.model.display.PlainText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the names that Compose gives a service beside its key: of its container, and in links. */
+final class Aliases {
+  private record Place(String network, String name) {}
+
+  private final Map<String, Map<String, Set<String>>> byService = new HashMap<>();
+  private final Map<Place, String> holders = new HashMap<>();
+
+  Aliases(Project project) {
+    if (!project.isCompose()) {
+      return;
+    }
+    Value services = project.model().get("services");
+    for (Value service : services.entries()) {
+      for (String network : networks(service)) {
+        holders.put(new Place(network, service.key()), service.key());
+        String container = service.get("container_name").text();
+        if (!container.isEmpty() && !container.equals(service.key())) {
+          add(service.key(), new Place(network, container));
+        }
+      }
+      service.get("container_name").text();
+      service.get("external_links").items().forEach(Aliases::external);
+    }
+    for (Value service : services.entries()) {
+      service.get("links").items().forEach(link -> link(services, service, link));
+    }
+  }
+
+  /** Returns the further names of a service in a network, both given by their keys. */
+  List<String> of(String service, String network) {
+    return List.copyOf(byService.getOrDefault(service, Map.of()).getOrDefault(network, Set.of()));
+  }
+
+  private void add(String service, Place place) {
+    holders.putIfAbsent(place, service);
+    byService
+        .computeIfAbsent(service, _ -> new HashMap<>())
+        .computeIfAbsent(place.network(), _ -> new LinkedHashSet<>())
+        .add(place.name());
+  }
+
+  /** The whole network sees the alias, so it must not stand for anything else there. */
+  private void link(Value services, Value service, Value link) {
+    String[] parts = link.text().split(":", 2);
+    if (!services.has(parts[0])) {
+      link.refuse("a service of the stack, in an enabled profile");
+      return;
+    }
+    if (parts.length < 2 || parts[1].equals(parts[0])) {
+      return;
+    }
+    List<String> shared = new ArrayList<>(networks(service));
+    shared.retainAll(networks(services.get(parts[0])));
+    for (String network : shared) {
+      Place place = new Place(network, parts[1]);
+      String holder = holders.getOrDefault(place, parts[0]);
+      if (holder.equals(parts[0])) {
+        add(parts[0], place);
+      } else {
+        link.refuse("an alias that does not also stand for " + PlainText.quoted(holder));
+      }
+    }
+  }
+
+  private static void external(Value link) {
+    String[] parts = link.text().split(":", 2);
+    if (parts.length > 1 && !parts[1].equals(parts[0])) {
+      link.refuse("no alias; give that container a network alias, or use its name");
+    }
+  }
+
+  private static List<String> networks(Value service) {
+    List<String> joined = service.get("networks").entries().stream().map(Value::key).toList();
+    return joined.isEmpty() && service.get("network_mode").isBlank() ? List.of("default") : joined;
+  }
+}

@@ -1,0 +1,157 @@
+package io.skep.compose;
+
+import io.skep.model.spec.Ipv4Block;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the top-level networks. */
+final class NetworkDeclarations {
+  private static final String OF_BRIDGE = "com.docker.network.bridge.";
+
+  private final Project project;
+  private final Value declarations;
+
+  /** The fixed addresses by the keys of network and service. */
+  private final Map<String, Map<String, String>> fixed = new HashMap<>();
+
+  NetworkDeclarations(Project project) {
+    this.project = project;
+    this.declarations = project.model().get("networks");
+  }
+
+  /** Keeps the swarm from giving a service's address to another. */
+  void reserve(String network, String service, Value address) {
+    Value declared = declarations.get(network);
+    if (declared.get("external").flag()) {
+      return;
+    }
+    if (declared.get("ipam").get("config").items().stream()
+        .noneMatch(pool -> contains(pool, address.text()))) {
+      address.refuse("an address in a subnet of the network's ipam.config");
+    }
+    Map<String, String> others = fixed.computeIfAbsent(network, _ -> new TreeMap<>());
+    if (others.containsValue(address.text())) {
+      address.refuse("an address that no other service has");
+    }
+    others.put(service, address.text());
+  }
+
+  private static boolean contains(Value pool, String address) {
+    Optional<Long> number = Ipv4Block.address(address);
+    return number.isPresent()
+        && Ipv4Block.parse(pool.get("subnet").text())
+            .filter(block -> block.contains(number.get()))
+            .isPresent();
+  }
+
+  /** Returns the networks to create for these keys. */
+  List<NetworkRequest> requests(Set<String> used) {
+    declarations.entries().stream()
+        .filter(network -> !used.contains(network.key()))
+        .forEach(Value::skipUnused);
+    Map<String, NetworkRequest> requests = new TreeMap<>();
+    for (String key : used) {
+      Value network = declarations.get(key);
+      if (network.get("external").flag()) {
+        network.forEachUnread(
+            (setting, _) -> {
+              if (!setting.isBlank()) {
+                setting.ignoreHarmless("the network is external");
+              }
+            });
+      } else {
+        requests.put(project.name(network), request(network));
+      }
+    }
+    return List.copyOf(requests.values());
+  }
+
+  private NetworkRequest request(Value network) {
+    if (network.get("enable_ipv4").isSet() && !network.get("enable_ipv4").flag()) {
+      network.get("enable_ipv4").refuse("true; an overlay network always has IPv4");
+    }
+    return new NetworkRequest(
+        project.name(network),
+        driver(network.get("driver")),
+        null,
+        ipam(network),
+        network.get("internal").flag(),
+        // Plain containers can join any network of Compose.
+        network.get("attachable").flag() || project.isCompose(),
+        false,
+        network.get("enable_ipv6").flag(),
+        Omitted.ifEmpty(options(network.get("driver_opts"))),
+        project.labels(network),
+        false,
+        false,
+        null);
+  }
+
+  private String driver(Value driver) {
+    if (driver.text().equals("bridge")) {
+      if (!project.isCompose()) {
+        driver.ignoreHarmless("a bridge ends at its node, so this becomes an overlay network");
+      }
+      return "overlay";
+    }
+    if (driver.text().matches("macvlan|ipvlan|host|null|none")) {
+      driver.refuse(
+          "overlay; create the network with docker network create, and declare it as external");
+    }
+    return driver.textOr("overlay");
+  }
+
+  /** Most options of a bridge close something in, which an overlay network would not do. */
+  private Map<String, String> options(Value options) {
+    Map<String, String> kept = options.mapping();
+    for (Value option : options.entries()) {
+      if (project.isCompose() && option.key().startsWith(OF_BRIDGE)) {
+        kept.remove(option.key());
+        String setting = option.key().substring(OF_BRIDGE.length()) + "=" + option.text();
+        if (setting.startsWith("name=")) {
+          option.ignore("the host has no device for an overlay network, so its rules do not match");
+        } else if (!setting.matches(
+            "enable_(icc|ip_masquerade)=(true|1)|host_binding_ipv4=0.0.0.0|default_bridge=false")) {
+          option.refuse(
+              "no such option; create the bridge with docker network create, and declare it as external");
+        }
+      }
+    }
+    return kept;
+  }
+
+  private NetworkRequest.@Nullable Ipam ipam(Value network) {
+    Value ipam = network.get("ipam");
+    List<IpamPool> pools =
+        ipam.get("config").items().stream().map(pool -> pool(network.key(), pool)).toList();
+    String driver = ipam.get("driver").text();
+    Map<String, String> options = ipam.get("options").mapping();
+    return driver.isEmpty() && pools.isEmpty() && options.isEmpty()
+        ? null
+        : new NetworkRequest.Ipam(driver, Omitted.ifEmpty(options), Omitted.ifEmpty(pools));
+  }
+
+  private IpamPool pool(String network, Value pool) {
+    Map<String, String> reserved = pool.get("aux_addresses").mapping();
+    fixed
+        .getOrDefault(network, Map.of())
+        .forEach(
+            (service, address) -> {
+              if (contains(pool, address)) {
+                reserved.put(project.service(service), address);
+              }
+            });
+    return new IpamPool(
+        pool.get("subnet").textOrNull(),
+        pool.get("ip_range").textOrNull(),
+        pool.get("gateway").textOrNull(),
+        Omitted.ifEmpty(reserved));
+  }
+}

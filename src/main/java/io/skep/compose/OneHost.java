@@ -1,0 +1,101 @@
+package io.skep.compose;
+
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Keeps services on one node that rely on Compose's single host: those that share namespaces or
+ * volumes, and those with a fixed address or a network of the host.
+ */
+final class OneHost {
+  private static final String BY_NAME = "node.hostname==";
+
+  private final Project project;
+  private final Value services;
+  private final Map<String, Set<String>> groups = new HashMap<>();
+
+  OneHost(Project project, Networks networks) {
+    this.project = project;
+    this.services = project.model().get("services");
+    for (Value service : services.entries()) {
+      if (networks.bindsToHost(service)) {
+        join(service.key(), service.key());
+      }
+      for (Sharing.Reference each : new Sharing(project).references(service)) {
+        join(service.key(), services.has(each.service()) ? each.service() : service.key());
+      }
+    }
+  }
+
+  private void join(String one, String other) {
+    Set<String> group = groups.computeIfAbsent(one, key -> new TreeSet<>(Set.of(key)));
+    Set<String> joining = groups.getOrDefault(other, Set.of(other));
+    if (!group.contains(other)) {
+      group.addAll(joining);
+      joining.forEach(key -> groups.put(key, group));
+    }
+  }
+
+  /** Returns the constraints of a service. A global one has what it needs on every node. */
+  List<String> constraints(Value service) {
+    List<String> all = new ArrayList<>(declared(service.key()).toList());
+    Set<String> group = groups.get(service.key());
+    if (group == null
+        || all.stream().anyMatch(OneHost::namesNode)
+        || group.stream()
+            .anyMatch(
+                key -> services.get(key).get("deploy").get("mode").text().startsWith("global"))) {
+      return all;
+    }
+    Optional<String> asked =
+        group.stream().flatMap(this::declared).filter(OneHost::namesNode).findFirst();
+    asked.or(() -> host(group).map(BY_NAME::concat)).ifPresent(all::add);
+    if (asked.isEmpty() && project.deployed().swarm().hosts().size() > 1) {
+      service.warn(
+          "needs one host, and stays on %s; the constraint %sNAME chooses another"
+              .formatted(host(group).orElse(""), BY_NAME));
+    }
+    return all;
+  }
+
+  private Stream<String> declared(String key) {
+    return services.get(key).get("deploy").get("placement").get("constraints").texts().stream();
+  }
+
+  private static boolean namesNode(String constraint) {
+    return constraint.matches("\\s*node\\.(id|hostname)\\s*==.*");
+  }
+
+  /** They stay where they are, since their data are there. */
+  private Optional<String> host(Set<String> group) {
+    SwarmFacts swarm = project.deployed().swarm();
+    List<String> names = group.stream().map(project::service).toList();
+    return Stream.of(
+            names.stream().flatMap(this::pinned),
+            names.stream().flatMap(name -> Stream.ofNullable(swarm.hostOf().get(name))),
+            swarm.hosts().stream())
+        .flatMap(hosts -> hosts)
+        .filter(swarm.hosts()::contains)
+        .findFirst();
+  }
+
+  private Stream<String> pinned(String name) {
+    return Optional.ofNullable(project.deployed().services().get(name))
+        .map(ServiceSpec::taskTemplate)
+        .map(TaskSpec::placement)
+        .map(Placement::constraints)
+        .orElse(List.of())
+        .stream()
+        .filter(constraint -> constraint.startsWith(BY_NAME))
+        .map(constraint -> constraint.substring(BY_NAME.length()));
+  }
+}

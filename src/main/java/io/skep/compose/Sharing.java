@@ -1,0 +1,81 @@
+package io.skep.compose;
+
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.ContainerOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts the keys by which a service of a Compose file shares with another container. */
+record Sharing(Project project) {
+  /**
+   * A container that a service refers to.
+   *
+   * @param service the key of its service; empty if it is outside of the stack
+   * @param value as a container option has it
+   */
+  record Reference(Value origin, ContainerOption option, String service, String value) {}
+
+  List<Reference> references(Value service) {
+    List<Reference> all = new ArrayList<>();
+    if (!project.isCompose()) {
+      return all;
+    }
+    namespace(service.get("network_mode"), ContainerOption.NETWORK).ifPresent(all::add);
+    namespace(service.get("pid"), ContainerOption.PID).ifPresent(all::add);
+    namespace(service.get("ipc"), ContainerOption.IPC).ifPresent(all::add);
+    for (Value item : service.get("volumes_from").items()) {
+      String other = item.text().replaceFirst(":r[ow]$", "");
+      all.add(
+          reference(
+              item,
+              ContainerOption.VOLUMES_FROM,
+              other.contains(":") ? other : ContainerOption.SERVICE + other,
+              item.text().substring(other.length())));
+    }
+    return all;
+  }
+
+  private Optional<Reference> namespace(Value mode, ContainerOption option) {
+    return mode.text().contains(":")
+        ? Optional.of(reference(mode, option, mode.text(), ""))
+        : Optional.empty();
+  }
+
+  private Reference reference(Value origin, ContainerOption option, String other, String suffix) {
+    String name = other.substring(other.indexOf(':') + 1);
+    Optional<String> service =
+        other.startsWith(ContainerOption.SERVICE) ? Optional.of(name) : withContainerName(name);
+    if (service.isPresent() && !project.model().get("services").has(service.get())) {
+      origin.refuse(
+          "no service " + PlainText.quoted(name), "a service of the stack, in an enabled profile");
+    }
+    return new Reference(
+        origin,
+        option,
+        service.orElse(""),
+        service.map(key -> ContainerOption.SERVICE + project.service(key)).orElse(other) + suffix);
+  }
+
+  private Optional<String> withContainerName(String name) {
+    return project.model().get("services").entries().stream()
+        .filter(each -> each.get("container_name").text().equals(name))
+        .map(Value::key)
+        .findFirst();
+  }
+
+  void addTo(Options options, Value service) {
+    options.put(ContainerOption.PID, service.get("pid"), own(service.get("pid")));
+    options.put(ContainerOption.IPC, service.get("ipc"), own(service.get("ipc")));
+    for (Reference each : references(service)) {
+      options.add(each.option(), each.origin(), each.value());
+      if (each.service().isEmpty()) {
+        each.origin().warn("that container must run on the service's node, and be no task");
+      }
+    }
+  }
+
+  private static String own(Value mode) {
+    return mode.text().contains(":") ? "" : mode.text();
+  }
+}

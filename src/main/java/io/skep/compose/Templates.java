@@ -1,0 +1,79 @@
+package io.skep.compose;
+
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps nodes from taking the texts of one service for templates. Compose has none, and programs
+ * take their own from variables.
+ */
+record Templates(Project project, Value service) {
+  private static final String ESCAPE = "{{\"{{\"}}";
+
+  /** Returns a text of a key in which nodes expand templates. */
+  String text(Value origin, String text) {
+    if (!text.contains("{{")) {
+      return text;
+    }
+    boolean ofSwarm = FormatSigns.hasSwarmTemplate(text);
+    if (!project.isCompose() || (ofSwarm && hasTasks())) {
+      if (!ofSwarm && !text.contains(ESCAPE)) {
+        origin.warn(
+            "{{ begins a template of Swarm; to keep it, write %s or use --read-as compose"
+                .formatted(ESCAPE));
+      }
+      return text;
+    }
+    if (ofSwarm) {
+      origin.warn("the template stays text, as under Compose; --read-as stack expands it");
+    }
+    return text.replace("{{", ESCAPE);
+  }
+
+  /** Whether the service is written with a swarm in mind. */
+  private boolean hasTasks() {
+    Value deploy = service.get("deploy");
+    return !project.hasComposeRules(service)
+        || deploy.get("replicas").isSet()
+        || !deploy.get("placement").isBlank();
+  }
+
+  Mount mount(Mount mount) {
+    VolumeOptions volume = mount.volumeOptions();
+    LogDriver driver = volume == null ? null : volume.driverConfig();
+    return new Mount(
+        mount.type(),
+        ofMount(mount.source()),
+        ofMount(mount.target()),
+        mount.readOnly(),
+        mount.consistency(),
+        mount.bindOptions(),
+        volume == null
+            ? null
+            : new VolumeOptions(
+                volume.noCopy(),
+                ofMount(volume.labels()),
+                volume.subpath(),
+                driver == null ? null : new LogDriver(driver.name(), ofMount(driver.options()))),
+        mount.imageOptions(),
+        mount.tmpfsOptions(),
+        mount.clusterOptions());
+  }
+
+  private @Nullable String ofMount(@Nullable String text) {
+    return text == null ? null : text(service.get("volumes"), text);
+  }
+
+  private @Nullable Map<String, String> ofMount(@Nullable Map<String, String> values) {
+    if (values == null) {
+      return null;
+    }
+    Map<String, String> escaped = new TreeMap<>();
+    values.forEach((key, value) -> escaped.put(key, text(service.get("volumes"), value)));
+    return escaped;
+  }
+}

@@ -1,0 +1,175 @@
+package io.skep.compose;
+
+import static io.skep.compose.Models.changes;
+import static io.skep.compose.Models.deployed;
+import static io.skep.compose.Models.read;
+import static io.skep.compose.Models.web;
+import static io.skep.compose.Models.yaml;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.json.SpecJson;
+import io.skep.model.stack.Dependency;
+import io.skep.model.stack.Dependency.Condition;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A Compose file does what it does under Compose, or is refused. */
+final class ComposeMeaningTest {
+  private static final String VPN =
+      """
+      services:
+        app: {image: a, network_mode: 'container:tunnel', volumes_from: ['vpn:ro']}
+        other: {image: a}
+        vpn: {image: a, container_name: tunnel}
+      """;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      privileged: true | io.skep.option.privileged | 'true'
+      network_mode: none | io.skep.option.network | none
+      network_mode: bridge | Networks | [{Target: bridge}]
+      network_mode: host, ports: [{target: 80}] | EndpointSpec | {}
+      pid: host | io.skep.option.pid | host
+      cgroup: host | io.skep.option.cgroupns | host
+      cpu_shares: 512 | io.skep.option.cpu-shares | '512'
+      expose: ['80', 53-54/udp] | io.skep.option.expose | 80/tcp,53/udp,54/udp
+      labels: {a: b}, ports: [{target: 80}] | io.skep.option.expose | 80/tcp
+      security_opt: [apparmor=mine] | io.skep.option.apparmor | mine
+      entrypoint: [] | io.skep.option.entrypoint | none
+      mem_limit: 1k, memswap_limit: 3k | SwapBytes | 2048
+      container_name: site | Aliases | [web, site]
+      init: true | RestartPolicy | {Condition: none}
+      ports: [{target: 80}] | RestartPolicy | {Condition: on-failure, MaxAttempts: 0}
+      environment: {A: 'b.{{ .Extension }}'} | Env | ['A=b.{{"{{"}} .Extension }}']
+      deploy: {replicas: 2}, hostname: '{{.Task.Slot}}' | Hostname | '{{.Task.Slot}}'
+      init: true | io.skep.compose.service | web
+      """)
+  void honours(String keys, String field, String expected) {
+    ComposeStack stack = read(web(keys), "compose", DeployedStack.NONE);
+    assertThat(SpecJson.tree(stack.spec()).findPath(field)).hasToString(yaml(expected).toString());
+    assertThat(changes(stack)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      security_opt: [seccomp=profile.json] | daemon.json
+      mac_address: '02:00:00:00:00:01' | set ipv4_address
+      blkio_config: {weight: 10} | cgroup_parent
+      memswap_limit: 1g | a mem_limit beside it
+      pid: private | host, service:NAME or container:NAME
+      network_mode: 'container:a', ports: [{target: 80}] | whose network this one shares
+      external_links: ['a:b'] | network alias
+      networks: {default: {ipv4_address: 10.0.0.2}} | in a subnet
+      """)
+  void refusesWithTheRemedy(String keys, String remedy) {
+    assertThatThrownBy(() -> read(web(keys))).hasMessageContaining(remedy);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "'service:web'", "'container:a'"})
+  void aStackFileLosesNoIsolationUnlessItRunsThatWay(String mode) {
+    String model = web("deploy: {mode: global}, network_mode: " + mode);
+    assertThatThrownBy(() -> read(model)).hasMessageContaining("--read-as compose");
+
+    ComposeStack running = read(web("deploy: {mode: global}"));
+    assertThat(read(model, "", deployed(running)).spec()).isEqualTo(running.spec());
+  }
+
+  @Test
+  void aServiceWithRollingUpdatesKeepsTheRulesOfSwarm() {
+    ComposeStack stack =
+        read(
+            web(
+                "scale: 1, deploy: {update_config: {delay: 1s}},"
+                    + " healthcheck: {test: [CMD, wget, 'http://web/']}"));
+    assertThat(service(stack, 0).toString()).doesNotContain("RestartPolicy", "compose.service");
+    assertThat(stack.warnings()).singleElement().asString().contains("use localhost");
+  }
+
+  @Test
+  void servicesThatShareStayTogetherWhereTheyRun() {
+    ComposeStack first = read(VPN, "", in(DeployedStack.NONE, Map.of("shop_vpn", "b")));
+
+    assertThat(service(first, 0).findPath("io.skep.option.network").asText())
+        .isEqualTo("service:shop_vpn");
+    assertThat(service(first, 0).findPath("io.skep.option.volumes-from").asText())
+        .isEqualTo("service:shop_vpn:ro");
+    assertThat(first.spec().services().getFirst().dependencies())
+        .containsExactly(new Dependency("shop_vpn", Condition.STARTED, true));
+    assertThat(List.of(0, 1, 2))
+        .map(i -> service(first, i).findPath("Constraints").path(0).asText())
+        .containsExactly("node.hostname==b", "", "node.hostname==b");
+    assertThat(read(VPN, "", in(deployed(first), Map.of())).spec()).isEqualTo(first.spec());
+  }
+
+  @Test
+  void linksAndDottedKeysAreNames() {
+    String model =
+        "services: {my.db: {image: a}, other: {image: a}, web: {image: a, links: ['my.db:%s']}}";
+    ComposeStack stack = read(model.formatted("database"));
+
+    assertThat(stack.spec().services().getFirst().name()).isEqualTo("shop_my-db");
+    assertThat(service(stack, 0).findPath("Aliases")).isEqualTo(yaml("[my.db, database]"));
+    assertThat(stack.spec().services().getLast().dependencies())
+        .map(Dependency::service)
+        .containsExactly("shop_my-db");
+    assertThatThrownBy(() -> read(model.formatted("other"))).hasMessageContaining("also stand for");
+  }
+
+  @Test
+  void aFixedAddressIsReservedOrLeftToTheHostsNetwork() {
+    ComposeStack stack =
+        read(
+            """
+            services:
+              web: {image: a, networks: {a: {ipv4_address: 10.1.0.2}, lan: {ipv4_address: 10.2.0.2}}}
+            networks: {a: {ipam: {config: [{subnet: 10.1.0.0/24}]}}, lan: {external: true}}
+            """,
+            "",
+            in(DeployedStack.NONE, Map.of()));
+
+    assertThat(SpecJson.tree(stack.spec().networks().getFirst()).toString())
+        .contains("\"shop_web\":\"10.1.0.2\"");
+    assertThat(service(stack, 0).findPath("io.skep.option.ip").asText()).isEqualTo("10.1.0.2");
+    assertThat(service(stack, 0).findPath("io.skep.option.local-networks").asText())
+        .isEqualTo("lan@10.2.0.2 web");
+  }
+
+  @Test
+  void whatClosesANetworkInIsNeverDropped() {
+    String model = "{services: {web: {image: a, ports: [{target: 80}]}}, networks: {default: %s}}";
+    assertThat(service(read(model.formatted("{internal: true}")), 0).path("EndpointSpec"))
+        .isEmpty();
+    assertThatThrownBy(
+            () ->
+                read(
+                    model.formatted(
+                        "{driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}")))
+        .hasMessageContaining("declare it as external");
+  }
+
+  private static DeployedStack in(DeployedStack stack, Map<String, String> hostOf) {
+    return new DeployedStack(
+        stack.services(),
+        stack.formats(),
+        new SwarmFacts(true, _ -> false, List.of("a", "b"), hostOf));
+  }
+
+  private static JsonNode service(ComposeStack stack, int index) {
+    return SpecJson.tree(stack.spec().services().get(index).spec());
+  }
+}
