@@ -7,13 +7,22 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Terminal;
+import io.skep.model.input.DurationText;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options and the course that {@code skep deploy} shares with the undo of a deployment. */
 public final class RolloutOptions {
+  private static final Pattern BUSY = Pattern.compile("has the deployment (\\w+) under way");
+  private static final Duration USUAL_WAIT = Duration.ofMinutes(10);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
   @Option(
       names = {"-m", "--message"},
       paramLabel = "TEXT",
@@ -37,6 +46,11 @@ public final class RolloutOptions {
       names = {"-d", "--detach"},
       description = "return once the deployment has started")
   boolean detach;
+
+  @Option(
+      names = "--wait",
+      description = "wait until another deployment of the stack has ended, at most for --timeout")
+  boolean waits;
 
   /** The stack, and the route that starts its deployment. */
   public record Target(String stack, String path) {}
@@ -67,38 +81,77 @@ public final class RolloutOptions {
         .put("rollback", !stays);
     PrintWriter out = text(command, api);
     ObjectNode result = ApiClient.JSON.createObjectNode().put("stack", target.stack());
-    String path = target.path();
+    long end =
+        System.nanoTime()
+            + DurationText.parse(timeout)
+                .filter(it -> it.toDays() <= 30)
+                .orElse(USUAL_WAIT)
+                .toNanos();
     try (ApiClient client = api.connect()) {
-      JsonNode plan = client.post(reveal.in(path + "?dryRun=true"), body);
-      result.set("plan", plan);
-      StackPlanText.print(out, plan);
-      if (!plan.path("refusals").isEmpty()) {
-        throw new CommandFailed("nothing was changed", 400);
+      while (true) {
+        try {
+          body.remove("plan");
+          JsonNode plan = client.post(reveal.in(target.path() + "?dryRun=true"), body);
+          result.remove("blockedBy");
+          return carryOut(client, out, target.path(), body, consent, result.set("plan", plan));
+        } catch (CommandFailed failure) {
+          awaitTurn(failure, out, result, end);
+        }
       }
-      if (!plan.path("changes").asBoolean()) {
-        out.println("The stack " + plan.path("stack").asText() + " needs no change.");
-        result.put("state", "unchanged");
-      } else if (consent == Consent.NONE) {
-        out.println(
-            plan.has("undoes")
-                ? "Nothing was done yet; add --yes to do it."
-                : "Nothing was changed.");
-        result.put("state", "planned");
-      } else {
-        requireConsent(out, consent);
-        return follow(
-            client,
-            out,
-            start(client, path, body.put("plan", plan.path("plan").asText()), result),
-            result);
-      }
-      return 0;
     } catch (CommandFailed failure) {
       result.put("error", failure.getMessage()).putIfAbsent("state", result.textNode("refused"));
       throw failure;
     } finally {
       api.print(command, result, _ -> {});
     }
+  }
+
+  /** Pauses if the failure is another deployment that is worth waiting for; else throws it. */
+  private void awaitTurn(CommandFailed failure, PrintWriter out, ObjectNode result, long end) {
+    Matcher busy = BUSY.matcher(String.valueOf(failure.getMessage()));
+    if (failure.status() != 409 || !busy.find()) {
+      result.remove("blockedBy");
+      throw failure;
+    }
+    boolean isNew = !result.path("blockedBy").asText().equals(busy.group(1));
+    result.put("blockedBy", busy.group(1));
+    if (!waits || System.nanoTime() - end > 0) {
+      throw failure;
+    }
+    if (isNew) {
+      out.println("Waiting for the deployment " + busy.group(1) + " to end.");
+    }
+    LockSupport.parkNanos(PAUSE.toNanos());
+  }
+
+  private int carryOut(
+      ApiClient client,
+      PrintWriter out,
+      String path,
+      ObjectNode body,
+      Consent consent,
+      ObjectNode result) {
+    JsonNode plan = result.path("plan");
+    StackPlanText.print(out, plan);
+    if (!plan.path("refusals").isEmpty()) {
+      throw new CommandFailed("nothing was changed", 400);
+    }
+    if (!plan.path("changes").asBoolean()) {
+      out.println("The stack " + plan.path("stack").asText() + " needs no change.");
+      result.put("state", "unchanged");
+      return 0;
+    }
+    if (consent == Consent.NONE) {
+      out.println(
+          plan.has("undoes")
+              ? "Nothing was done yet; add --yes to do it."
+              : "Nothing was changed.");
+      result.put("state", "planned");
+      return 0;
+    }
+    requireConsent(out, consent);
+    body.put("plan", plan.path("plan").asText());
+    return follow(client, out, start(client, path, body, result), result);
   }
 
   private static void requireConsent(PrintWriter out, Consent consent) {
