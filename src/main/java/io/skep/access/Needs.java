@@ -1,6 +1,7 @@
 package io.skep.access;
 
 import io.skep.model.Immutable;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
@@ -46,6 +47,9 @@ public final class Needs {
     if (task.containerSpec() != null) {
       actions.addAll(uses(task.containerSpec(), references));
     }
+    AnonymousVolumes.adopted(spec.labels()).stream()
+        .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
+        .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));
     for (ClusterMount mount : ClusterMount.of(task)) {
       actions.addAll(VolumeNeeds.toMount(mount, spec.labels(), references));
     }

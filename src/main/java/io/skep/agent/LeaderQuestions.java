@@ -42,6 +42,7 @@ record LeaderQuestions(
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
+          case AgentQuestion.ChangeContainer order -> steps.change(order);
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };
     var _ =

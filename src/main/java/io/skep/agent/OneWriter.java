@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.OneOff;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which running container keeps a task from starting, so that a slot has one writer on its
@@ -54,12 +56,14 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     ContainerSpec spec = task.spec().containerSpec();
     return !OneOff.is(task.serviceId())
         && (hasHostPort(task)
+            || SlotVolumes.areKept(task)
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
 
   /** Returns the first of these containers that is in the task's way. */
   Optional<Obstacle> obstacle(AssignedTask task, List<ContainerSummary> containers) {
-    List<String> volumes = volumes(task);
+    List<String> volumes =
+        Stream.concat(volumes(task).stream(), keptVolumes(task, containers)).distinct().toList();
     return containers.stream()
         .filter(ContainerSummary::running)
         .map(
@@ -119,6 +123,14 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     } catch (TemplateException e) {
       return List.of(); // The task is rejected when its container is created.
     }
+  }
+
+  /** Only the task's own container shows which volumes its image has. */
+  private static Stream<String> keptVolumes(AssignedTask task, List<ContainerSummary> containers) {
+    return containers.stream()
+        .filter(each -> each.label(TaskLabels.TASK_ID).equals(task.id().value()))
+        .flatMap(own -> own.writableVolumes().stream().sorted())
+        .filter(volume -> AnonymousVolumes.isOne(volume, task.serviceName()));
   }
 
   private static boolean hasHostPort(AssignedTask task) {

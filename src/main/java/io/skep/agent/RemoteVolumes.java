@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Tells the managers of volumes that look local in the spec and are not, as with an NFS volume that
- * was created beforehand. Their slot need not wait for this node.
+ * was created beforehand. Their slot need not wait for this node. Also tells them of the {@link
+ * SlotVolumes}, which no spec shows.
  */
 record RemoteVolumes(Engine engine) {
   /** Returns the status of a container that has started, with such volumes. */
@@ -20,7 +21,8 @@ record RemoteVolumes(Engine engine) {
             .filter(source -> isRemote(TaskTemplates.text(task, source)))
             .toList();
     ContainerStatus container = status.containerStatus();
-    return remote.isEmpty() || container == null
+    List<String> kept = new SlotVolumes(engine).of(task);
+    return (remote.isEmpty() && kept.isEmpty()) || container == null
         ? status
         : new TaskStatus(
             status.timestamp(),
@@ -28,7 +30,11 @@ record RemoteVolumes(Engine engine) {
             status.message(),
             status.err(),
             new ContainerStatus(
-                container.containerId(), container.pid(), container.exitCode(), remote),
+                container.containerId(),
+                container.pid(),
+                container.exitCode(),
+                remote.isEmpty() ? null : remote,
+                kept.isEmpty() ? null : kept),
             status.portStatus());
   }
 

@@ -17,6 +17,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
 import java.io.UncheckedIOException;
@@ -53,6 +54,7 @@ final class TaskSteps {
   private final ImagePuller images;
   private final FailedOutputs outputs;
   private final EarlierContainers earlier;
+  private final ProjectContainers projects;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -82,6 +84,7 @@ final class TaskSteps {
             () -> networks.trouble().filter(ContainerNetworks.OTHER_DAEMON::equals).isPresent());
     var _ = calls.free(daemons::holdLock);
     this.earlier = new EarlierContainers(node, engine, calls, settings.call(), daemons::isLive);
+    this.projects = new ProjectContainers(engine);
     this.calls = calls;
     this.store = store;
     this.settings = settings;
@@ -113,6 +116,11 @@ final class TaskSteps {
   /** Answers what the host has. */
   CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
     return calls.run(settings.call(), () -> new AgentAnswer.Found(engine.inventory(query, node)));
+  }
+
+  /** Stops or starts a container of a Compose project. Its grace period is not known here. */
+  CompletableFuture<AgentAnswer> change(AgentQuestion.ChangeContainer order) {
+    return calls.runLong(Duration.ofHours(1), () -> projects.change(order));
   }
 
   Duration patience() {

@@ -142,7 +142,7 @@ final class TaskWork {
   /** Expands the templates, and provides the socket and the files that the container mounts. */
   private ContainerRequest request(AssignedTask task) {
     ContainerSpec expanded = TaskTemplates.spec(task, spec(task));
-    List<Mount> mounts = sockets.mounts(task, expanded);
+    List<Mount> mounts = new SlotVolumes(engine).named(task, sockets.mounts(task, expanded));
     return ContainerRequest.of(
             task,
             expanded.expanded(expanded.hostname(), expanded.env(), mounts),

@@ -117,7 +117,9 @@ final class EndedContainers {
   private static TaskStatus ended(Task task, Instant time) {
     ContainerStatus was = task.status().containerStatus();
     ContainerStatus container =
-        was == null ? null : new ContainerStatus(was.containerId(), 0, 0, was.remoteVolumes());
+        was == null
+            ? null
+            : new ContainerStatus(was.containerId(), 0, 0, was.remoteVolumes(), was.keptVolumes());
     return !task.isWanted()
         ? new TaskStatus(time, TaskState.SHUTDOWN, "shutdown", null, container, null)
         : new TaskStatus(time, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST, container, null);

@@ -121,6 +121,10 @@ public final class Duties {
     all.addAll(
         orchestration(term, manager.monitoring(), manager.agents(), outside.secretDrivers()));
     all.add(plans("deployments", term, new DeploymentPlanner(term.limits())));
+    all.add(
+        Duty.of(
+            "take-overs",
+            _ -> OwnThreads.of(failed -> TakeOvers.lead(term, manager.questions(), failed))));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));

@@ -58,6 +58,9 @@ public enum Feature {
   /** Earlier managers stored the labels without asking for any right. */
   CONTAINER_OPTIONS(4, "a container option"),
   COMPOSE_CHECKS(4, "letting an unhealthy Compose service run", "only upgraded nodes do so"),
+  /** An earlier leader would start the services beside the project. */
+  TAKE_OVERS(4, "skep deploy --take-over"),
+  ANONYMOUS_VOLUMES(4, "keeping anonymous volumes", "each task of a stack gets empty ones"),
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),

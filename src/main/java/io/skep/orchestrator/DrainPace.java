@@ -66,7 +66,7 @@ final class DrainPace {
             .shared()
             .homes()
             .of(task.task())
-            .of(LocalVolumes.andPaths(task.task().spec()))
+            .of(LocalVolumes.withHomes(task.task().spec()))
             .isEmpty();
   }
 

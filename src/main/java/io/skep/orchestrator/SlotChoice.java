@@ -31,7 +31,7 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
     withMembers(view, service).forEach(slot -> slots.put(slot, 0L));
     Map<Long, SlotData> homes = view.shared().homes().of(service.name());
     if (!homes.isEmpty() && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
-      List<String> sources = LocalVolumes.andPaths(ServiceContext.template(service));
+      List<String> sources = LocalVolumes.withHomes(ServiceContext.template(service));
       homes.forEach(
           (slot, data) -> {
             if (slot > 0 && !data.of(sources).isEmpty()) {

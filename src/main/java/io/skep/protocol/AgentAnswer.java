@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = UsageReport.class, name = "usage"),
   @JsonSubTypes.Type(value = AgentAnswer.Found.class, name = "inventory"),
   @JsonSubTypes.Type(value = AgentAnswer.Done.class, name = "done"),
+  @JsonSubTypes.Type(value = AgentAnswer.ContainerChanged.class, name = "container"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -38,6 +39,7 @@ public sealed interface AgentAnswer
         AgentAnswer.PortRoutes,
         AgentAnswer.Found,
         AgentAnswer.Done,
+        AgentAnswer.ContainerChanged,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
@@ -48,6 +50,13 @@ public sealed interface AgentAnswer
 
   /** What the host has of the things that were asked for. */
   record Found(Inventory inventory) implements AgentAnswer {}
+
+  /**
+   * What has come of an order for a container.
+   *
+   * @param error empty if it has succeeded
+   */
+  record ContainerChanged(String error) implements AgentAnswer {}
 
   /** What a failed task has written last. */
   record Output(TaskOutput output) implements AgentAnswer {}

@@ -29,8 +29,25 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.UnmountVolume.class, name = "unmount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadInventory.class, name = "read-inventory"),
   @JsonSubTypes.Type(value = AgentQuestion.FinishMigration.class, name = "finish-migration"),
+  @JsonSubTypes.Type(value = AgentQuestion.ChangeContainer.class, name = "change-container"),
 })
 public sealed interface AgentQuestion {
+  /**
+   * Stop a container of a Compose project, give it a restart policy, and start it; in this order.
+   * Only asked in a swarm of format 4.
+   *
+   * @param version the index of the event behind the order; a node obeys each once, and no older
+   * @param awaitsHealth whether to answer only once its health check has a result
+   */
+  record ChangeContainer(
+      String container,
+      long version,
+      boolean stop,
+      boolean start,
+      String restart,
+      boolean awaitsHealth)
+      implements AgentQuestion {}
+
   /** Which of these things does the host have? Nodes before format 4 are not asked. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}
 

@@ -135,7 +135,7 @@ record Homing(
     SlotData data = view.shared().homes().of(task);
     return data.homes().isEmpty() || task.nodeId() != null
         ? List.of()
-        : data.of(LocalVolumes.andPaths(task.spec()));
+        : data.of(LocalVolumes.withHomes(task.spec()));
   }
 
   /** Finds the node. A host that joined again, or on which the swarm was restored, has a new id. */

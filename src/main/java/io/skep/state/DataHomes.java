@@ -4,12 +4,14 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.Feature;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceMode;
@@ -151,7 +153,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
           Optional.ofNullable(data.move())
               .map(SlotData.Move::undo)
               .filter(earlier -> !earlier.isEmpty())
-              .orElse(byUpdate ? data.of(LocalVolumes.andPaths(task.spec())) : List.of());
+              .orElse(byUpdate ? data.of(LocalVolumes.withHomes(task.spec())) : List.of());
       return Optional.of(with(task, data.with(new SlotData.Move(index, event.nodeId(), undo))));
     }
     return Optional.ofNullable(data.move())
@@ -171,7 +173,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         && (status.state() != TaskState.STARTING || container == null || container.pid() == 0)) {
       return Optional.empty();
     }
-    List<String> sources = sources(task);
+    boolean keepsVolumes =
+        container != null
+            && container.keptVolumes() != null
+            && view.allows(Feature.ANONYMOUS_VOLUMES);
+    List<String> sources = sources(task, keepsVolumes);
     NodeId id = task.nodeId();
     if (sources.isEmpty() || id == null || !view.nodes().containsKey(id) || !mayMove(view, task)) {
       return Optional.empty();
@@ -181,7 +187,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     of(task).homes().forEach(home -> homes.put(home.source(), home));
     for (String source : sources) {
       SlotData.Home old = homes.get(source);
-      if (remote != null && remote.contains(source)) {
+      if (source.equals(AnonymousVolumes.SOURCE)
+          ? !keepsVolumes
+          : remote != null && remote.contains(source)) {
         homes.remove(source);
       } else if (old == null || (runs && old.writer() < entry.createdIndex())) {
         SlotData.Home next = home(source, entry, id, view.node(id).orElseThrow().value());
@@ -198,10 +206,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Returns the task's local volumes, and its other mounts that have a home. */
-  private List<String> sources(Task task) {
+  private List<String> sources(Task task, boolean keepsVolumes) {
     return Stream.concat(
-            LocalVolumes.of(task.spec()).stream(),
-            of(task).of(LocalVolumes.andPaths(task.spec())).stream().map(SlotData.Home::source))
+            Stream.concat(
+                LocalVolumes.of(task.spec()).stream(),
+                Stream.of(AnonymousVolumes.SOURCE).filter(_ -> keepsVolumes)),
+            of(task).of(LocalVolumes.withHomes(task.spec())).stream().map(SlotData.Home::source))
         .distinct()
         .toList();
   }

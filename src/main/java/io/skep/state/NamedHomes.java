@@ -3,6 +3,7 @@ package io.skep.state;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -31,7 +32,11 @@ final class NamedHomes {
                 data.homes().stream().filter(home -> !home.isNamed()).toList(),
                 data.move(),
                 data.used()));
-    List<String> sources = LocalVolumes.andPaths(task);
+    boolean adopts = !AnonymousVolumes.adopted(spec.labels()).isEmpty();
+    List<String> sources =
+        LocalVolumes.withHomes(task).stream()
+            .filter(source -> adopts || !source.equals(AnonymousVolumes.SOURCE))
+            .toList();
     DataHosts.of(spec)
         .forEach(
             (slot, host) -> {

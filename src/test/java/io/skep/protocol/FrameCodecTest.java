@@ -84,6 +84,8 @@ final class FrameCodecTest {
         new Frame.Ask(9, new AgentQuestion.ClosePaths(2)),
         new Frame.Ask(9, new AgentQuestion.FinishMigration()),
         new Frame.Answer(9, new AgentAnswer.Done()),
+        new Frame.Ask(9, new AgentQuestion.ChangeContainer("c1", 7, true, false, "no", false)),
+        new Frame.Answer(9, new AgentAnswer.ContainerChanged("")),
         new Frame.Ask(9, new AgentQuestion.ReadInventory(InventoryQuery.ofVolumes(List.of("db")))),
         new Frame.Answer(
             9,

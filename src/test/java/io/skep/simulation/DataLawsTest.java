@@ -258,7 +258,7 @@ final class DataLawsTest extends LawBench {
             TaskState.RUNNING,
             "started",
             null,
-            new ContainerStatus("c", 1, 0, List.of("data")),
+            new ContainerStatus("c", 1, 0, List.of("data"), null),
             null);
     swarm
         .commands()

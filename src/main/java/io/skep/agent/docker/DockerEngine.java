@@ -166,6 +166,29 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public List<String> imageVolumes(String image) {
+    return api.find("/images/" + ImageName.familiar(image) + "/json").stream()
+        .flatMap(found -> found.at("/Config/Volumes").propertyStream())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  @Override
+  public void stopInItsOwnTime(String container) {
+    unlessGone(() -> api.post(path(container, "/stop"), QueryString.NONE, null));
+  }
+
+  @Override
+  public void setRestartPolicy(String container, String policy) {
+    String[] parts = policy.split(":", 2);
+    ObjectNode body = EngineApi.JSON.createObjectNode();
+    body.putObject("RestartPolicy")
+        .put("Name", parts[0])
+        .put("MaximumRetryCount", parts.length > 1 ? Long.parseLong(parts[1]) : 0);
+    api.post(path(container, "/update"), QueryString.NONE, body);
+  }
+
+  @Override
   public boolean isRemoteVolume(String name) {
     // Only other drivers allow other names.
     return !name.matches("[\\w.-]+")
@@ -283,6 +306,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
                 HostConfigJson.addFile(body.withObjectProperty("HostConfig"), file, confinement()));
     List<ContainerNetworking.Joined> joined = networks.prepare(request, body);
     HostConfigJson.dropUnreadableNameServers(body.withObjectProperty("HostConfig"));
+    CreatedPaths.rewrite(body.withObjectProperty("HostConfig"), api.version());
     String id = create(request, body);
     networks.connectRest(joined, id);
     return id;

@@ -7,6 +7,9 @@ record EngineApiVersion(int major, int minor) implements Comparable<EngineApiVer
   /** The highest version that this client supports; image mounts need 1.48. */
   static final EngineApiVersion HIGHEST = new EngineApiVersion(1, 51);
 
+  /** From this version on, all engines create the source of a mount if they are asked to. */
+  static final EngineApiVersion CREATE_MOUNTPOINT = new EngineApiVersion(1, 44);
+
   /** The first version with a start interval in health checks. */
   static final EngineApiVersion START_INTERVAL = new EngineApiVersion(1, 44);
 

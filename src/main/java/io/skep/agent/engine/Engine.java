@@ -127,6 +127,19 @@ public interface Engine {
     return new Inventory(List.of(), query.paths(), List.of(), List.of());
   }
 
+  /** Returns the paths that an image declares as volumes; none if the image is not there. */
+  default List<String> imageVolumes(String image) {
+    return List.of();
+  }
+
+  /** Like {@link #stop}, with the grace period that the container was created with. */
+  default void stopInItsOwnTime(String container) {
+    stop(container, Duration.ofSeconds(10));
+  }
+
+  /** Gives a container a restart policy, such as {@code no} or {@code on-failure:3}. */
+  default void setRestartPolicy(String container, String policy) {}
+
   /** Returns what a running container uses; empty if that is not known. */
   default Optional<ContainerUsage> usage(String container) {
     return Optional.empty();

@@ -1,5 +1,6 @@
 package io.skep.audit.history;
 
+import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentAbandoned;
@@ -45,6 +46,9 @@ public final class DeploymentSummary {
                 DisplayNames.brief(id));
     return switch (event) {
       case DeploymentStarted it -> new EventSummary(by, subject, "started", started(it));
+      case StepFinished it
+          when it.problem() == null && it.object().startsWith(ContainerStep.KIND) ->
+          new EventSummary(by, subject, "", it.object() + outcome(after, id, it));
       case StepFinished it ->
           new EventSummary(
               by,
@@ -61,15 +65,25 @@ public final class DeploymentSummary {
     };
   }
 
+  private static String outcome(SwarmView after, String id, StepFinished step) {
+    return after
+        .shared()
+        .deployments()
+        .get(new DeploymentId(id))
+        .map(it -> it.changes().stops().isEmpty() == step.back() ? " is stopped" : " is as before")
+        .orElse(" is done");
+  }
+
   private static String started(DeploymentStarted started) {
-    return Stream.concat(
-            Stream.concat(
-                notes(started.spec()).stream(),
-                started.changes().volumes().stream()
-                    .map(each -> "create " + each.object().words())),
+    return Stream.of(
+            notes(started.spec()).stream(),
+            started.changes().volumes().stream().map(each -> "create " + each.object().words()),
+            started.changes().stops().stream().map(each -> "stop " + each.words()),
             started.changes().services().stream()
                 .filter(ServiceStep::changes)
-                .map(step -> step.action().word() + " " + step.name()))
+                .map(step -> step.action().word() + " " + step.name()),
+            started.changes().starts().stream().map(each -> "start " + each.words()))
+        .flatMap(part -> part)
         .collect(Collectors.joining(", "));
   }
 

@@ -144,6 +144,21 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
+  public List<String> imageVolumes(String image) {
+    return engine.imageVolumes(image);
+  }
+
+  @Override
+  public void stopInItsOwnTime(String container) {
+    engine.stopInItsOwnTime(container);
+  }
+
+  @Override
+  public void setRestartPolicy(String container, String policy) {
+    engine.setRestartPolicy(container, policy);
+  }
+
+  @Override
   public boolean isRemoteVolume(String name) {
     return engine.isRemoteVolume(name);
   }

@@ -7,6 +7,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.Dependency;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,12 @@ public record ServiceStep(
   /** Returns the step with other dependencies. */
   public ServiceStep after(List<Dependency> others) {
     return new ServiceStep(id, name, action, from, to, others, successor, fallback);
+  }
+
+  /** Returns the step with another spec to give the service. */
+  public ServiceStep withSpec(ServiceSpec spec) {
+    Version next = new Version(spec, Objects.requireNonNull(to).registryAuth(), to.revision());
+    return new ServiceStep(id, name, action, from, next, dependencies, successor, fallback);
   }
 
   /** Returns the step without specs. */

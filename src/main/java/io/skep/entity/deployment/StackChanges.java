@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that a deployment changes. Networks, secrets and configs come first, then cluster volumes,
  * and removals last.
+ *
+ * @param stops the containers that stop before any service changes
+ * @param starts those that start again after all services have changed
  */
 public record StackChanges(
     List<NewNetwork> networks,
     List<PayloadStep> payloads,
     List<ServiceStep> services,
     List<SharedObject> removals,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NewVolume> volumes) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NewVolume> volumes,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContainerStep> stops,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContainerStep> starts) {
   /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
     /** Returns its kind and name. */
@@ -65,6 +70,18 @@ public record StackChanges(
     services = List.copyOf(services);
     removals = List.copyOf(removals);
     volumes = volumes == null ? List.of() : List.copyOf(volumes);
+    stops = stops == null ? List.of() : List.copyOf(stops);
+    starts = starts == null ? List.of() : List.copyOf(starts);
+  }
+
+  /** Changes without containers. */
+  public StackChanges(
+      List<NewNetwork> networks,
+      List<PayloadStep> payloads,
+      List<ServiceStep> services,
+      List<SharedObject> removals,
+      List<NewVolume> volumes) {
+    this(networks, payloads, services, removals, volumes, List.of(), List.of());
   }
 
   /** Changes without new cluster volumes. */
@@ -76,12 +93,28 @@ public record StackChanges(
     this(networks, payloads, services, removals, List.of());
   }
 
+  /** Returns these changes with other containers to stop and to start. */
+  public StackChanges withContainers(List<ContainerStep> stopped, List<ContainerStep> started) {
+    return new StackChanges(networks, payloads, services, removals, volumes, stopped, started);
+  }
+
+  /** Returns these changes with other steps for the services. */
+  public StackChanges withServices(List<ServiceStep> steps) {
+    return new StackChanges(networks, payloads, steps, removals, volumes, stops, starts);
+  }
+
+  /** Whether it stops or starts containers of a Compose project. */
+  public boolean hasContainers() {
+    return !stops.isEmpty() || !starts.isEmpty();
+  }
+
   /** Whether there is anything to do. */
   public boolean any() {
     return !networks.isEmpty()
         || !payloads.isEmpty()
         || !removals.isEmpty()
         || !volumes.isEmpty()
+        || hasContainers()
         || services.stream().anyMatch(ServiceStep::changes);
   }
 
@@ -98,14 +131,18 @@ public record StackChanges(
     return services.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  /** Returns only what it does to which service, and its volumes, which outlast it. */
+  /**
+   * Returns only what it does to which service, and its volumes and containers, which outlast it.
+   */
   StackChanges outline() {
     return new StackChanges(
         List.of(),
         List.of(),
         services.stream().map(ServiceStep::outline).toList(),
         List.of(),
-        volumes);
+        volumes,
+        stops,
+        starts);
   }
 
   /** Whether these create a cluster volume that a service mounts. */

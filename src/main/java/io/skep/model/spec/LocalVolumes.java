@@ -4,6 +4,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +47,19 @@ public final class LocalVolumes {
    * system.
    */
   public static List<String> andPaths(TaskSpec spec) {
-    return sources(spec, mount -> isLocal(mount) || isDataPath(mount));
+    return sources(spec, mount -> isLocal(mount) || (isOwnPath(mount) && mount.allowsWrites()));
+  }
+
+  /** Returns all that can have a home: also the paths that it reads, and its anonymous volumes. */
+  public static List<String> withHomes(TaskSpec spec) {
+    List<String> all = new ArrayList<>(sources(spec, mount -> isLocal(mount) || isOwnPath(mount)));
+    all.add(AnonymousVolumes.SOURCE);
+    return all;
+  }
+
+  /** Whether each host has this path, and keeps no data of a service there. */
+  public static boolean isOfEachHost(String path) {
+    return OF_EACH_HOST.matcher(path).matches();
   }
 
   private static List<String> sources(TaskSpec spec, Predicate<Mount> counts) {
@@ -61,11 +74,10 @@ public final class LocalVolumes {
             .toList();
   }
 
-  private static boolean isDataPath(Mount mount) {
+  private static boolean isOwnPath(Mount mount) {
     return "bind".equalsIgnoreCase(mount.type())
-        && mount.allowsWrites()
         && !mount.namesSocket()
-        && !OF_EACH_HOST.matcher(String.valueOf(mount.source())).matches();
+        && !isOfEachHost(Objects.requireNonNullElse(mount.source(), ""));
   }
 
   private static boolean isLocal(Mount mount) {

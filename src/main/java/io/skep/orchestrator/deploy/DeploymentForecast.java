@@ -20,7 +20,10 @@ import io.skep.model.OneOff;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.PlainText;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -89,10 +93,32 @@ public final class DeploymentForecast {
       forecast.unplaced.forEach(
           (service, waiting) ->
               forecast.refusals.add(
-                  "%s: %d of its tasks would find no node: %s; --allow-pending deploys without them"
-                      .formatted(service, waiting.size(), waiting.getFirst().status().err())));
+                  "%s: %d of its tasks would find no node: %s%s; --allow-pending deploys without them"
+                      .formatted(
+                          service,
+                          waiting.size(),
+                          waiting.getFirst().status().err(),
+                          missingDrivers(waiting.getFirst()))));
     }
     return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
+  }
+
+  /** The scheduler has Swarm's words, which name neither the volume nor its driver. */
+  private static String missingDrivers(Task task) {
+    return Holdings.mounts(task.spec())
+        .filter(_ -> String.valueOf(task.status().err()).contains("missing plugin"))
+        .flatMap(
+            mount ->
+                Optional.ofNullable(mount.volumeOptions())
+                    .map(VolumeOptions::driverConfig)
+                    .map(LogDriver::name)
+                    .filter(driver -> !driver.matches("|local"))
+                    .map(
+                        driver ->
+                            "; the volume %s needs the driver %s"
+                                .formatted(mount.source(), PlainText.quoted(driver)))
+                    .stream())
+        .collect(Collectors.joining());
   }
 
   private boolean begin() {
@@ -108,10 +134,12 @@ public final class DeploymentForecast {
           .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.bounded(to.spec())));
     }
     LimitRules.against(effort.limits(), view, specs).ifPresent(why -> refusals.add(why.message()));
-    // It goes past tasks without a node, so that it finds them all.
+    // It goes past tasks without a node, so that it finds them all, and asks no node for anything.
     DeploymentStarted lenient =
         new DeploymentStarted(
-            started.spec().allowingPending(), started.labels(), started.changes());
+            started.spec().allowingPending(),
+            started.labels(),
+            started.changes().withContainers(List.of(), List.of()));
     send(new DeploymentOrder.ToItself(new StartDeployment(lenient)), origin)
         .ifPresent(why -> refusals.add(why.message()));
     return refusals.isEmpty();

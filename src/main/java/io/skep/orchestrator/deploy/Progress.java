@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy;
 
+import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.ServiceStep;
@@ -86,6 +87,10 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
             .awaited(rollout.deployment(), rollout.now());
     if (current.changes() && !volumes.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
+    }
+    List<ContainerStep> stopping = new TakeOverSteps(rollout).open(TakeOverSteps.Phase.STOP);
+    if (current.changes() && !stopping.isEmpty()) {
+      return new Progress(step, Stage.WAITING, "for the Compose project to stop");
     }
     return rollout
         .readiness(current)

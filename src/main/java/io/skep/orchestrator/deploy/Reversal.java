@@ -10,6 +10,7 @@ import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.PayloadStep;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.Dependency;
@@ -60,7 +61,8 @@ public final class Reversal {
                     Stream.ofNullable(step.from())
                         .map(from -> new PayloadStep(step.object(), step.to(), from, null)))
             .toList();
-    return new StackChanges(List.of(), labels, services, changes.created());
+    return new StackChanges(List.of(), labels, services, changes.created())
+        .withContainers(changes.starts(), changes.stops());
   }
 
   private static List<Dependency> dependencies(
@@ -132,7 +134,9 @@ public final class Reversal {
   public static Version target(ServiceStep step, Service present) {
     Version from = requireNonNull(step.from());
     Version to = requireNonNull(step.to());
-    ServiceSpec spec = ServiceUndo.of(present.spec(), to.spec(), from.spec()).spec();
+    ServiceSpec spec =
+        AnonymousVolumes.keptIn(
+            ServiceUndo.of(present.spec(), to.spec(), from.spec()).spec(), present.spec());
     boolean areRenewed =
         !Objects.equals(present.registryAuth(), from.registryAuth())
             && sameRegistry(spec, present.spec());

@@ -50,7 +50,9 @@ final class RolloutPlan {
     if (deployment.stopsShort()
         || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
             && volumes()
+            && containers(TakeOverSteps.Phase.STOP)
             && services()
+            && containers(TakeOverSteps.Phase.START)
             && noneOf(SharedSteps.last(view, rollout.changes(), rollout::isFinished)))) {
       note(
           new EndDeployment(back, SharedSteps.discarded(view, deployment.changes())),
@@ -75,6 +77,17 @@ final class RolloutPlan {
         why -> note(new FailDeployment(new DeploymentFailed(why.detail(), null)), why.cause()));
     awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakes::add));
     return failed.isEmpty() && noneOf(volumes.orders()) && awaited.isEmpty();
+  }
+
+  /** Plans for the containers of a Compose project; returns whether it is done with them. */
+  private boolean containers(TakeOverSteps.Phase phase) {
+    TakeOverSteps steps = new TakeOverSteps(rollout);
+    if (steps.open(phase).isEmpty()) {
+      return true;
+    }
+    steps.notes(phase).forEach(command -> note(command, rollout.lastTurn()));
+    wakes.add(steps.deadline());
+    return false;
   }
 
   /** Plans for the services; returns whether the deployment is done with all of them. */

@@ -68,7 +68,7 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
         .homes()
         .of(String.valueOf(spec.name()))
         .getOrDefault(slot, SlotData.NONE)
-        .of(LocalVolumes.andPaths(template))
+        .of(LocalVolumes.withHomes(template))
         .stream()
         .findFirst();
   }

@@ -59,6 +59,11 @@ public record Mount(
     return !readOnly && !SpecFaults.isEmpty(source);
   }
 
+  /** Whether it is a volume without a name. */
+  public boolean lacksName() {
+    return "volume".equals(type) && SpecFaults.isEmpty(source);
+  }
+
   /** Whether the name of its source is that of a socket. */
   public boolean namesSocket() {
     return SpecFaults.orEmpty(source).endsWith(".sock");

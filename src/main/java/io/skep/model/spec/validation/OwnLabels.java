@@ -3,6 +3,7 @@ package io.skep.model.spec.validation;
 import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.ComposeService;
@@ -62,6 +63,7 @@ public final class OwnLabels {
                   MASQUERADE,
                   CPU,
                   MEMORY,
+                  AnonymousVolumes.LABEL,
                   DataHosts.LABEL,
                   StartAfter.LABEL,
                   UpdateDeadline.LABEL,
@@ -114,6 +116,10 @@ public final class OwnLabels {
         .findFirst()
         .or(() -> lastOutput(before, spec))
         .or(() -> StartAfter.check(spec).filter(_ -> isNew(StartAfter.LABEL, before, spec)))
+        .or(
+            () ->
+                AnonymousVolumes.check(spec)
+                    .filter(_ -> isNew(AnonymousVolumes.LABEL, before, spec)))
         .or(() -> CanaryPolicy.fault(before, spec));
   }
 

@@ -1,0 +1,94 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.OneOff;
+import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import io.skep.model.stack.StackSpec;
+import io.skep.protocol.AssignedTask;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a task the {@link AnonymousVolumes} of its slot. Blocks. */
+record SlotVolumes(Engine engine) {
+  /** Whether the task's slot keeps them. The command of {@code skep run} gets empty ones. */
+  static boolean areKept(AssignedTask task) {
+    return !OneOff.is(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
+  }
+
+  /** Returns the mounts with a name for each anonymous volume, and with those of the image. */
+  @Nullable List<Mount> named(AssignedTask task, @Nullable List<Mount> given) {
+    if (!areKept(task)) {
+      return given;
+    }
+    List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(given, List.of()));
+    for (String target : engine.imageVolumes(TaskWork.image(task))) {
+      if (target.startsWith("/")
+          && mounts.stream().noneMatch(mount -> clean(target).equals(clean(mount.target())))) {
+        mounts.add(new Mount("volume", null, target, false, null, null, null, null, null, null));
+      }
+    }
+    mounts.replaceAll(mount -> mount.lacksName() ? named(task, mount) : mount);
+    return mounts;
+  }
+
+  private Mount named(AssignedTask task, Mount mount) {
+    String target = clean(mount.target());
+    List<String> adopted =
+        AnonymousVolumes.adopted(task.serviceLabels()).stream()
+            .filter(each -> each.slot() == task.slot() && each.target().equals(target))
+            .map(AnonymousVolumes.Adopted::volume)
+            .toList();
+    String own =
+        AnonymousVolumes.name(task.serviceName(), task.serviceLabels(), task.slot(), target);
+    String name =
+        adopted.isEmpty()
+            ? own
+            : adopted.stream()
+                .filter(engine.inventory(InventoryQuery.ofVolumes(adopted), task.nodeId())::has)
+                .findFirst()
+                .orElse(own);
+    VolumeOptions options =
+        Objects.requireNonNullElse(
+            mount.volumeOptions(), new VolumeOptions(false, null, null, null));
+    Map<String, String> labels =
+        new TreeMap<>(Objects.requireNonNullElse(options.labels(), Map.of()));
+    String stack = task.serviceLabels().get(StackSpec.NAMESPACE);
+    if (stack != null) {
+      labels.put(StackSpec.NAMESPACE, stack);
+    }
+    return new Mount(
+        "volume",
+        name,
+        target,
+        mount.readOnly(),
+        mount.consistency(),
+        null,
+        new VolumeOptions(options.noCopy(), labels, options.subpath(), options.driverConfig()),
+        null,
+        null,
+        null);
+  }
+
+  /** Returns the names of those that the task's container writes to. */
+  List<String> of(AssignedTask task) {
+    return !areKept(task)
+        ? List.of()
+        : engine.list(Map.of(TaskLabels.TASK_ID, task.id().value())).stream()
+            .flatMap(container -> container.writableVolumes().stream())
+            .filter(volume -> AnonymousVolumes.isOne(volume, task.serviceName()))
+            .sorted()
+            .toList();
+  }
+
+  private static String clean(@Nullable String path) {
+    return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
+  }
+}

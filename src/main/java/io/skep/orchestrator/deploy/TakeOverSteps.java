@@ -1,0 +1,161 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.ContainerStep;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FinishStep;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.task.Task;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The containers of a Compose project in a deployment. All of them stop before any service changes,
+ * as the two cannot reach each other, and they start again only after the services' own have ended.
+ *
+ * <p>The log has the beginning of each phase, so a new leader and the way back know which
+ * containers may have been touched.
+ */
+public record TakeOverSteps(Rollout rollout) {
+  /** The two things that happen to containers. */
+  public enum Phase {
+    STOP("the order to stop the Compose project"),
+    START("the order to start the Compose project");
+
+    private final String step;
+
+    Phase(String step) {
+      this.step = step;
+    }
+  }
+
+  /**
+   * What a node must do now.
+   *
+   * @param stop also before a start, if an order to stop may still be at work in the engine
+   * @param awaitsHealth whether others wait for the container to become healthy
+   */
+  public record Call(
+      ContainerStep container, boolean stop, boolean start, String restart, boolean awaitsHealth) {}
+
+  /** Returns the calls that are due. */
+  public List<Call> calls() {
+    if (deployment().stopsShort()) {
+      return List.of();
+    }
+    return Stream.concat(
+            due(Phase.STOP).map(each -> new Call(each, true, false, "no", false)),
+            due(Phase.START).map(this::start))
+        .toList();
+  }
+
+  private Call start(ContainerStep container) {
+    return new Call(
+        container,
+        isBack() && deployment().finished(container.words(), false).isEmpty(),
+        container.running(),
+        container.restart(),
+        all(Phase.START).stream().anyMatch(other -> waitsFor(Phase.START, other, container)));
+  }
+
+  /**
+   * Returns what records the end of a call.
+   *
+   * @param error empty if it has succeeded
+   */
+  public DeploymentCommand ended(ContainerStep container, String error) {
+    return error.isEmpty() || isBack()
+        ? new FinishStep(
+            new StepFinished(container.words(), isBack(), error.isEmpty() ? null : error))
+        : new FailDeployment(new DeploymentFailed(container.words() + ": " + error, null));
+  }
+
+  /** Returns the index of the event that has set the deployment's direction. */
+  public long version() {
+    return rollout.lastTurn();
+  }
+
+  /** Returns the containers that the deployment is not done with. */
+  List<ContainerStep> open(Phase phase) {
+    return all(phase).stream().filter(each -> !rollout.isFinished(each.words())).toList();
+  }
+
+  /** Returns what the plan must record for a phase that has open containers; empty for nothing. */
+  List<DeploymentCommand> notes(Phase phase) {
+    if (!rollout.now().isBefore(deadline())) {
+      String why =
+          phase == Phase.STOP
+              ? "it is not known to have stopped"
+              : "it is not known to run; once the stack's tasks have ended, start it with docker start";
+      return open(phase).stream()
+          .limit(isBack() ? Long.MAX_VALUE : 1)
+          .map(it -> ended(it, why))
+          .toList();
+    }
+    return rollout.isFinished(phase.step) || (phase == Phase.START && hasSuccessors())
+        ? List.of()
+        : List.of(new FinishStep(new StepFinished(phase.step, isBack(), null)));
+  }
+
+  /** Returns when the deployment gives up on its open containers. */
+  Instant deadline() {
+    return deployment().updatedAt().plusSeconds(deployment().spec().timeoutSeconds());
+  }
+
+  private boolean hasSuccessors() {
+    return rollout.changes().services().stream()
+        .filter(step -> step.action() == ServiceStep.Action.REMOVE)
+        .flatMap(step -> rollout.view().tasksOf(step.id()).stream())
+        .map(id -> rollout.view().task(id).orElseThrow().value())
+        .anyMatch(this::isBesideProject);
+  }
+
+  private boolean isBesideProject(Task task) {
+    return !task.state().isTerminal()
+        && rollout.changes().starts().stream().anyMatch(it -> it.node().equals(task.nodeId()));
+  }
+
+  private Stream<ContainerStep> due(Phase phase) {
+    List<ContainerStep> open = rollout.isFinished(phase.step) ? open(phase) : List.of();
+    return open.stream()
+        .filter(each -> open.stream().noneMatch(other -> waitsFor(phase, each, other)));
+  }
+
+  /** A container stops before those that it depends on, and starts after them. */
+  private static boolean waitsFor(Phase phase, ContainerStep one, ContainerStep other) {
+    return phase == Phase.STOP
+        ? other.needs().contains(one.service())
+        : one.needs().contains(other.service());
+  }
+
+  /** The way back leaves out the containers whose turn had not come. */
+  private List<ContainerStep> all(Phase phase) {
+    List<ContainerStep> all =
+        phase == Phase.STOP ? rollout.changes().stops() : rollout.changes().starts();
+    if (!isBack()) {
+      return all;
+    }
+    Phase there = phase == Phase.STOP ? Phase.START : Phase.STOP;
+    return all.stream()
+        .filter(_ -> wasDone(there.step))
+        .filter(
+            each -> all.stream().allMatch(it -> !waitsFor(there, each, it) || wasDone(it.words())))
+        .toList();
+  }
+
+  private boolean wasDone(String step) {
+    return deployment().finished(step, false).isPresent();
+  }
+
+  private boolean isBack() {
+    return rollout.source().back();
+  }
+
+  private Deployment deployment() {
+    return rollout.deployment();
+  }
+}
