@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.ClusterOptions;
 import io.skep.model.spec.container.ImageOptions;
@@ -29,7 +30,8 @@ final class Mounts {
 
   List<Mount> read(Value service) {
     List<Mount> mounts = new ArrayList<>();
-    service.get("volumes").items().forEach(volume -> mounts.add(mount(volume)));
+    service.get("volumes").items().forEach(volume -> add(mounts, mount(volume), volume));
+    warnOfAnonymous(service);
     if (project.honours(service.get("tmpfs"))) {
       service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));
     }
@@ -48,6 +50,34 @@ final class Mounts {
     project.model().get("volumes").entries().stream()
         .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.is(volume))
         .forEach(Value::skipUnused);
+  }
+
+  /**
+   * Of two mounts with one target Compose keeps the later. Swarm's refusal suits only unequal ones.
+   */
+  private void add(List<Mount> mounts, Mount mount, Value origin) {
+    if (mounts.removeIf(
+        other ->
+            other.equals(mount)
+                || (project.format() != FileFormat.STACK
+                    && Objects.equals(other.target(), mount.target())))) {
+      origin.note("replaces an earlier mount at " + mount.target());
+    }
+    mounts.add(mount);
+  }
+
+  private void warnOfAnonymous(Value service) {
+    if (project.format() == FileFormat.STACK
+        && !service.get("deploy").get("labels").mapping().containsKey(AnonymousVolumes.LABEL)) {
+      service.get("volumes").items().stream()
+          .filter(
+              it -> it.get("type").textOr("volume").equals("volume") && it.get("source").isBlank())
+          .forEach(
+              it ->
+                  it.warn(
+                      "each task gets an empty volume, as in Swarm; give it a name, or label the service %s=keep"
+                          .formatted(AnonymousVolumes.LABEL)));
+    }
   }
 
   private static void addUnlessMounted(List<Mount> mounts, Mount mount, Value origin) {
@@ -121,22 +151,21 @@ final class Mounts {
   }
 
   private @Nullable BindOptions bindOptions(Value volume, Value bind) {
-    // Compose 5 leaves the key out if it is true.
+    // Compose 5 leaves the key out if it is true. A directory in place of a socket would block
+    // that.
     Value creates = bind.get("create_host_path");
-    if (creates.flag()
-        || (bind.isSet() && !creates.isSet() && project.format() == FileFormat.COMPOSE)) {
-      volume.warn(
-          volume.get("source").text()
-              + " is not created if it is missing; it must exist on each node that may run the service");
-    }
+    boolean isCreated =
+        (creates.isSet() ? creates.flag() : bind.isSet())
+            && project.format() == FileFormat.COMPOSE
+            && !volume.get("source").text().endsWith(".sock");
     String propagation = bind.get("propagation").textOrNull();
     String recursive = bind.get("recursive").oneOf("enabled", "disabled", "writable", "readonly");
-    return propagation == null && recursive == null
+    return propagation == null && recursive == null && !isCreated
         ? null
         : new BindOptions(
             propagation,
             "disabled".equals(recursive),
-            false,
+            isCreated,
             "writable".equals(recursive),
             "readonly".equals(recursive));
   }

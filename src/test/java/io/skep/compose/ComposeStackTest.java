@@ -10,6 +10,7 @@ import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.Dependency.Condition;
 import io.skep.model.stack.StackService;
@@ -79,13 +80,25 @@ final class ComposeStackTest {
   /** The short syntax, as Compose 2 and Compose 5 print it. */
   @ParameterizedTest
   @ValueSource(strings = {"{create_host_path: true}", "{}"})
-  void saysThatThePathOfABindMountIsNotCreated(String bind) throws IOException {
+  void theShortSyntaxCreatesThePathOfABindMount(String bind) throws IOException {
     String keys = "scale: 1, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
-    assertThat(Models.changes(web(keys.formatted(bind))))
-        .singleElement()
-        .asString()
-        .contains("services.web.volumes", "/srv/db is not created");
-    assertThat(Models.changes(web(keys.formatted("{create_host_path: false}")))).isEmpty();
+    assertThat(Models.changes(web(keys.formatted(bind)))).isEmpty();
+    assertThat(firstMount(web(keys.formatted(bind))).bindOptions().createMountpoint()).isTrue();
+    assertThat(firstMount(web(keys.formatted("{create_host_path: false}"))).bindOptions()).isNull();
+    assertThat(firstMount(web(keys.formatted(bind).replace("/db", "/db.sock"))).bindOptions())
+        .isNull();
+  }
+
+  private static Mount firstMount(ComposeStack stack) {
+    return stack
+        .spec()
+        .services()
+        .getFirst()
+        .spec()
+        .taskTemplate()
+        .containerSpec()
+        .mounts()
+        .getFirst();
   }
 
   @Test

@@ -201,7 +201,7 @@ abstract class InstantDriverBench extends LawBench {
           swarm.view(),
           StackBench.USUAL,
           ComposeStack.of("s", body).spec(),
-          new StackOptions(true, Map.of(), false, Map.of()),
+          new StackOptions(true, Map.of(), false, Map.of(), false),
           tools());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

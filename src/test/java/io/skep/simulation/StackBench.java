@@ -71,6 +71,7 @@ final class StackBench {
       "%s: {image: '%s', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}\n";
 
   boolean prunes = true;
+  String moreVolumes = "";
   final SimulatedSwarm swarm;
   final Map<String, StackOptions.Resolved> resolved = new HashMap<>();
   private final StackLaws laws = new StackLaws();
@@ -141,12 +142,20 @@ final class StackBench {
    */
   Draft draft(DeploymentSpec spec, String config, String services) {
     String model =
-        "readAs: '%s'\ncompose:\n  x-skep-format: stack\n  volumes: {data: {name: s_data}}\n  configs: {c: {content: %s}}\n  services:\n%s"
-            .formatted(spec.format() == null ? "" : spec.format(), config, services.indent(4));
+        "readAs: '%s'\ncompose:\n  x-skep-format: stack\n  volumes: {data: {name: s_data}%s}\n  configs: {c: {content: %s}}\n  services:\n%s"
+            .formatted(
+                spec.format() == null ? "" : spec.format(),
+                moreVolumes,
+                config,
+                services.indent(4));
     try {
       StackSpec stack = ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec();
       return StackDraft.of(
-          swarm.view(), spec, stack, new StackOptions(prunes, resolved, false, Map.of()), tools());
+          swarm.view(),
+          spec,
+          stack,
+          new StackOptions(prunes, resolved, false, Map.of(), "compose".equals(spec.format())),
+          tools());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

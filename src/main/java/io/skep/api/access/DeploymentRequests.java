@@ -16,8 +16,11 @@ import io.skep.model.Cause;
 import io.skep.model.Decrypter;
 import io.skep.model.Meta;
 import io.skep.model.display.Masking;
+import io.skep.model.display.PlainText;
+import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.DraftNeeds;
+import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;
@@ -26,13 +29,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the requests about deployments, and pins the deployment and the plan that were judged. */
 final class DeploymentRequests {
   private DeploymentRequests() {}
 
   static RequestActions deploy(RequestContext it) throws IOException {
-    return of(it, Drafts.ofStack(it.swarm(), it.view(), it.asked(), body(it), meta(it)));
+    JsonNode body = body(it);
+    Draft draft = Drafts.ofStack(it.swarm(), it.view(), it.asked(), body, meta(it));
+    RequestActions actions = of(it, draft);
+    // The nodes are asked only for a client with the rights, so the containers are not known yet.
+    return Drafts.takenOver(body)
+        .map(
+            project ->
+                actions
+                    .needing(List.of(DraftNeeds.TO_TAKE_OVER))
+                    .changing(
+                        Stream.concat(Stream.of(words(draft, project)), actions.changes().stream())
+                            .toList())
+                    .identifiedBy(actions.outcome() + "\n" + words(draft, project))
+                    .with(
+                        draft.problems().isEmpty()
+                            ? RequestActions.Effect.USUAL
+                            : actions.effect()))
+        .orElse(actions);
+  }
+
+  private static String words(Draft draft, ProjectOrigin project) {
+    return Stream.of(draft.spec().stack(), project.name(), project.directory())
+        .filter(each -> !each.isEmpty())
+        .distinct()
+        .map(PlainText::line)
+        .collect(Collectors.joining(" or ", "stop and take over the Compose project ", ""));
   }
 
   static RequestActions undo(RequestContext it) throws IOException {
@@ -101,6 +130,9 @@ final class DeploymentRequests {
               : used.name();
         };
     it.request().setHeader(Drafts.JUDGED, draft.fingerprint());
+    if (!hidden(it).isEmpty()) {
+      it.request().setHeader(Drafts.HIDDEN, hidden(it).toString());
+    }
     // The files may be in another directory, and the credentials newer, when a pipeline runs again.
     String contents = contents(draft, it.swarm().secrets());
     return RequestActions.about(DeploymentSummary.purpose(draft.spec()))
@@ -108,6 +140,19 @@ final class DeploymentRequests {
         .changing(new DraftJson(draft, Masking.ON).lines())
         .identifiedBy(String.join("\n", draft.fingerprint(), draft.spec().toString(), contents))
         .harmlessIf(!draft.problems().isEmpty() || !draft.changes().any());
+  }
+
+  private static List<Hidden> hidden(RequestContext it) {
+    return Stream.of(Hidden.values())
+        .filter(
+            each ->
+                !it.rights()
+                    .allow(
+                        switch (each) {
+                          case CONTAINERS -> new Action(Verb.READ, Kind.CONTAINER);
+                          case VOLUMES -> new Action(Verb.USE, Kind.VOLUME);
+                        }))
+        .toList();
   }
 
   private static String contents(Draft draft, Decrypter box) {

@@ -6,6 +6,7 @@ import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.model.DeploymentId;
 import io.skep.model.input.DurationText;
 import io.skep.model.spec.node.Platform;
+import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +32,8 @@ record DeployBody(JsonNode json) {
           "registryAuth",
           "images",
           "keepDigests",
-          "prune");
+          "prune",
+          "takeOver");
 
   private static final int LONGEST_TEXT = 10_000;
   private static final Duration LONGEST_TIMEOUT = Duration.ofDays(30);
@@ -74,7 +76,23 @@ record DeployBody(JsonNode json) {
         flag("rollback", true));
   }
 
-  StackOptions options() {
+  /** Returns what the client says of its project; the model of Compose has at least the name. */
+  ProjectOrigin origin() {
+    DeployBody origin =
+        new DeployBody(new DeployBody(json.path("compose")).object(ProjectOrigin.KEY));
+    String name = origin.text("name");
+    return new ProjectOrigin(
+        name.isEmpty() ? json.at("/compose/name").asText() : name,
+        origin.text("directory"),
+        origin
+            .field("filled", JsonNode::isArray, "a list of paths")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.toSet()),
+        origin.text("node"));
+  }
+
+  StackOptions options(boolean keepsVolumes) {
     Map<String, StackOptions.Resolved> images = new HashMap<>();
     object("images").forEachEntry((image, answer) -> images.put(image, resolved(image, answer)));
     Map<String, String> credentials = new HashMap<>();
@@ -89,7 +107,8 @@ record DeployBody(JsonNode json) {
               }
               credentials.put(image, auth.asText());
             });
-    return new StackOptions(flag("prune", false), images, flag("keepDigests", false), credentials);
+    return new StackOptions(
+        flag("prune", false), images, flag("keepDigests", false), credentials, keepsVolumes);
   }
 
   private static StackOptions.Resolved resolved(String image, JsonNode answer) {

@@ -14,6 +14,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
+import io.skep.api.inventory.NodeInventories;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.command.admission.DeploymentRules;
@@ -21,8 +22,10 @@ import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
+import io.skep.model.inventory.Inventories;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.state.SwarmView;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,11 @@ public final class DeployRoutes {
   private interface Drafter {
     Draft draft(ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body);
   }
+
+  /**
+   * A draft before the nodes have answered, and the fingerprint of the plan that its client saw.
+   */
+  private record Drafted(SwarmView view, NodeChecks checks, String shown) {}
 
   private record Planned(Draft draft, DeploymentForecast.Outcome outcome) {}
 
@@ -99,42 +107,61 @@ public final class DeployRoutes {
     };
   }
 
+  /** No thread for plans waits while the nodes are asked. */
   private CompletionStage<Planned> planned(ApiRequest request, Drafter drafter) {
     ActiveSwarm swarm = gate.manager();
-    return swarm
-        .questions()
-        .answer(
-            Questions.Kind.PLANS,
-            request,
-            () -> {
-              SwarmView view = swarm.view().current();
-              JsonNode body = request.jsonOrEmpty();
-              Draft draft = drafter.draft(swarm, view, request, body);
-              DeploymentRules.againstStart(view, draft.spec().stack())
-                  .ifPresent(
-                      why -> {
-                        throw new ApiException(ErrorResponses.of(why).status(), why.message());
-                      });
-              if (Stream.of(
-                      new DeployBody(body).text("plan"),
-                      request.headers().value(Drafts.JUDGED).orElse(""))
-                  .anyMatch(seen -> !seen.isEmpty() && !seen.equals(draft.fingerprint()))) {
-                throw new ApiException(
-                    409,
-                    "stack %s has changed since the plan was made, and nothing was done; repeat the command"
-                        .formatted(draft.spec().stack()));
-              }
-              return new Planned(
-                  draft,
-                  draft.problems().isEmpty() && draft.changes().any()
-                      ? DeploymentForecast.of(
-                          view,
-                          draft.started(),
-                          ErrorResponses.meta(request),
-                          swarm.questions().effort(request))
-                      : new DeploymentForecast.Outcome(
-                          Map.of(), Map.of(), draft.problems(), draft.problems().isEmpty()));
+    Questions threads = swarm.questions();
+    return threads
+        .answer(Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter))
+        .thenCompose(
+            drafted ->
+                new NodeInventories(gate)
+                    .ask(request.principal(), drafted.checks().query())
+                    .thenCompose(
+                        answers ->
+                            threads.answer(
+                                Questions.Kind.PLANS,
+                                request,
+                                () -> forecast(swarm, request, drafted, answers))));
+  }
+
+  private static Drafted drafted(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
+    SwarmView view = swarm.view().current();
+    JsonNode body = request.jsonOrEmpty();
+    Draft draft = drafter.draft(swarm, view, request, body);
+    DeploymentRules.againstStart(view, draft.spec().stack())
+        .ifPresent(
+            why -> {
+              throw new ApiException(ErrorResponses.of(why).status(), why.message());
             });
+    requireSame(request.headers().value(Drafts.JUDGED).orElse(""), draft);
+    return new Drafted(
+        view, Drafts.checks(draft, request, body), new DeployBody(body).text("plan"));
+  }
+
+  private static Planned forecast(
+      ActiveSwarm swarm, ApiRequest request, Drafted drafted, Inventories answers) {
+    Draft draft = drafted.checks().completed(answers);
+    requireSame(drafted.shown(), draft);
+    return new Planned(
+        draft,
+        draft.problems().isEmpty() && draft.changes().any()
+            ? DeploymentForecast.of(
+                drafted.view(),
+                draft.started(),
+                ErrorResponses.meta(request),
+                swarm.questions().effort(request))
+            : new DeploymentForecast.Outcome(
+                Map.of(), Map.of(), draft.problems(), draft.problems().isEmpty()));
+  }
+
+  private static void requireSame(String seen, Draft draft) {
+    if (!seen.isEmpty() && !seen.equals(draft.fingerprint())) {
+      throw new ApiException(
+          409,
+          "stack %s has changed since the plan was made, and nothing was done; repeat the command"
+              .formatted(draft.spec().stack()));
+    }
   }
 
   private static ObjectNode json(ApiRequest request, Planned planned) {

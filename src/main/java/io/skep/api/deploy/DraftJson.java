@@ -7,6 +7,7 @@ import io.skep.api.http.Json;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.audit.history.DisplayNames;
+import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.AutomatedSpecs;
@@ -107,6 +108,15 @@ public record DraftJson(Draft draft, Masking masking) {
         .filter(each -> each.from() != null)
         .forEach(each -> add.accept("relabel", each.object()));
     draft.changes().removals().forEach(each -> add.accept("remove", each));
+    BiConsumer<String, ContainerStep> addContainer =
+        (action, container) ->
+            all.addObject()
+                .put("action", action)
+                .put("kind", "container")
+                .put("name", container.name())
+                .put("node", container.host());
+    draft.changes().stops().forEach(each -> addContainer.accept("stop", each));
+    draft.changes().starts().forEach(each -> addContainer.accept("start", each));
     return all;
   }
 

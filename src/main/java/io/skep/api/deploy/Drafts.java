@@ -3,11 +3,13 @@ package io.skep.api.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
 import io.skep.compose.ComposeRefused;
 import io.skep.compose.ComposeStack;
+import io.skep.compose.FileFormat;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
@@ -18,8 +20,10 @@ import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
+import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
@@ -29,6 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads requests into drafts, for their handlers and for access control alike. May block. */
@@ -36,16 +42,38 @@ public final class Drafts {
   /** The header in which access control puts the fingerprint of what it has allowed. */
   public static final String JUDGED = "X-Judged-Plan";
 
+  /** The header in which access control lists what the client may not know of the nodes. */
+  public static final String HIDDEN = "X-Judged-Hidden";
+
   private Drafts() {}
+
+  /** Returns the project that a request takes over; empty if it takes none. */
+  public static Optional<ProjectOrigin> takenOver(JsonNode json) {
+    DeployBody body = new DeployBody(json);
+    return body.flag("takeOver", false) ? Optional.of(body.origin()) : Optional.empty();
+  }
+
+  /** Returns what completes the draft of a request with the answers of the nodes. */
+  static NodeChecks checks(Draft draft, ApiRequest request, JsonNode json) {
+    String hidden = request.headers().value(HIDDEN).orElse("");
+    return new NodeChecks(
+        draft,
+        new DeployBody(json).origin(),
+        takenOver(json).isPresent(),
+        Stream.of(NodeChecks.Hidden.values())
+            .filter(each -> hidden.contains(each.name()))
+            .collect(Collectors.toSet()));
+  }
 
   /** Drafts the deployment of a Compose model. */
   public static Draft ofStack(
       ActiveSwarm swarm, SwarmView view, String name, JsonNode json, Meta meta) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
     DeploymentSpec spec = body.spec(name, null);
-    StackOptions options = body.options();
     try {
       ComposeStack stack = ComposeStack.of(name, json, DeployedStacks.in(view, name));
+      StackOptions options =
+          body.options(!stack.reading().format().equals(FileFormat.STACK.word()));
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {

@@ -58,6 +58,8 @@ final class ComposeReader {
         (ObjectNode)
             YamlTree.withTexts(model(stack, profiles, variables, settled.get()), sources::original);
     model.put("name", stack);
+    ProjectOrigins.addTo(
+        model, sources, name -> variables.getOrDefault(name, shell.variable(name)));
     if (!sources.survey().declaredFormat().isEmpty()) {
       model.put(FileFormat.KEY, sources.survey().declaredFormat());
     }

@@ -99,6 +99,9 @@ final class LegacyModel {
         .put("type", text.startsWith("/") ? "bind" : "volume")
         .put("source", parts[0])
         .put("target", parts[1]);
+    if (text.startsWith("/")) {
+      mount.putObject("bind"); // So later versions say that a missing path is created.
+    }
     for (String option : (parts.length > 2 ? parts[2] : "rw").split(",", -1)) {
       switch (option) {
         case "ro", "rw" -> mount.put("read_only", option.equals("ro"));

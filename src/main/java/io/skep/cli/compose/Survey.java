@@ -33,6 +33,7 @@ final class Survey {
   private final Set<String> intricate = new TreeSet<>();
   private final Map<String, JsonNode> volumes = new TreeMap<>();
   private String declaredFormat = "";
+  private String declaredName = "";
   private boolean needsCompose;
 
   /** Returns the text of each file, with plain line ends and no byte order mark. */
@@ -48,6 +49,11 @@ final class Survey {
   /** Returns the format that the files name; empty if they name none. */
   String declaredFormat() {
     return declaredFormat;
+  }
+
+  /** Returns the name that the files give their project, as it is written; empty for none. */
+  String declaredName() {
+    return declaredName;
   }
 
   /** Whether the files have syntax that {@code docker stack config} would refuse or misread. */
@@ -95,7 +101,9 @@ final class Survey {
               || NESTED_VARIABLE.matcher(document.toString().replace("$$", "")).find();
       document.path("services").forEachEntry(this::noteLosses);
       document.path("volumes").forEachEntry(volumes::put);
+      String name = document.path("name").asText(declaredName);
       follow(document, directory);
+      declaredName = name; // That of an included file does not count.
     }
   }
 

@@ -9,6 +9,7 @@ import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.RolloutOptions.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +55,11 @@ public final class DeployCommand implements Callable<Integer> {
       paramLabel = "WHEN",
       description = "pin images to their digests: always, changed or never (default: always)")
   String resolve = "always";
+
+  @Option(
+      names = "--take-over",
+      description = "stop the containers of the Compose project, and go on with their data")
+  boolean takeOver;
 
   @Option(names = "--dry-run", description = "only show the plan")
   boolean dryRun;
@@ -103,6 +109,15 @@ public final class DeployCommand implements Callable<Integer> {
     }
   }
 
+  /** Returns the id of the node that this command talks to; empty if it does not tell. */
+  private String node() {
+    try (ApiClient client = api.connect()) {
+      return client.get("/info").at("/Swarm/NodeID").asText();
+    } catch (CommandFailed failure) {
+      return "";
+    }
+  }
+
   private ObjectNode body(Consumer<String> warn) {
     if (!Set.of("always", "changed", "never").contains(resolve)) {
       throw new CommandFailed(
@@ -118,6 +133,12 @@ public final class DeployCommand implements Callable<Integer> {
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));
+    if (takeOver) {
+      body.put("takeOver", true); // An earlier manager refuses the field.
+    }
+    if (body.path("compose").findValuesAsText("type").contains("bind")) {
+      body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
+    }
     if (!resolve.equals("never")) {
       try (ApiClient client = api.connect()) {
         List<String> unknown = ImageDigests.addTo(body, client);

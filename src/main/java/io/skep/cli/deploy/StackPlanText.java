@@ -79,8 +79,14 @@ final class StackPlanText {
   private static void objects(PrintWriter out, JsonNode plan, boolean removed) {
     for (JsonNode object : plan.path("objects")) {
       String action = object.path("action").asText();
-      if (action.equals("remove") == removed) {
-        row(out, action, object.path("kind").asText() + " " + object.path("name").asText());
+      if (action.matches("remove|start") == removed) {
+        row(
+            out,
+            action,
+            object.path("kind").asText()
+                + " "
+                + object.path("name").asText()
+                + (object.has("node") ? " on " + object.path("node").asText() : ""));
       }
     }
   }

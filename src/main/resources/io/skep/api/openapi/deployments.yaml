@@ -159,6 +159,7 @@ components:
           description: answers of `GET /distribution/{name}/json`, by image, to pin their digests
         keepDigests: { type: boolean, description: pin only images whose name has changed }
         prune: { type: boolean, description: remove services that the model lacks }
+        takeOver: { type: boolean, description: "stop the containers of the Compose project, and go on with their data" }
         message: { type: string, description: what it is for }
         commit: { type: string, description: the version of the sources }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
@@ -210,8 +211,9 @@ components:
       type: object
       required: [action, kind, name]
       properties:
-        action: { type: string, enum: [create, relabel, remove] }
-        kind: { type: string, enum: [network, secret, config, volume] }
+        action: { type: string, enum: [create, relabel, remove, stop, start] }
+        kind: { type: string, enum: [network, secret, config, volume, container] }
+        node: { type: string, description: the host of a container }
         name: { type: string }
     StackServicePlan:
       type: object

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.EntityKind;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
@@ -46,8 +48,8 @@ final class DeclaredSpec {
     ServiceSpec spec =
         present == null
             ? declared
-            : declared.withTaskTemplate(
-                task(declared).withForceUpdate(task(present).forceUpdate()));
+            : withDataOf(present, declared)
+                .withTaskTemplate(task(declared).withForceUpdate(task(present).forceUpdate()));
     String name = ImageName.familiar(image);
     if (present != null
         && (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
@@ -59,6 +61,15 @@ final class DeclaredSpec {
         : withPlatforms(
             spec.withImage(name.contains("@") ? name : name + "@" + resolved.digest()),
             resolved.platforms());
+  }
+
+  /** Keeps the labels by which an earlier plan has tied the service to its data. */
+  private static ServiceSpec withDataOf(ServiceSpec present, ServiceSpec declared) {
+    ServiceSpec spec = AnonymousVolumes.keptIn(declared, present);
+    String hosts = present.label(DataHosts.LABEL).orElse(null);
+    return hosts == null || spec.label(DataHosts.LABEL).isPresent() || VolumeChecks.isFree(spec)
+        ? spec
+        : spec.withLabel(DataHosts.LABEL, hosts);
   }
 
   /**

@@ -77,6 +77,8 @@ public record Draft(
     changes.payloads().forEach(each -> lines.add(each.toString()));
     changes.volumes().forEach(each -> lines.add(each.spec().toString()));
     changes.removals().forEach(each -> lines.add(each.toString()));
+    changes.stops().forEach(each -> lines.add("stop " + each));
+    changes.starts().forEach(each -> lines.add("start " + each));
     for (ServiceStep step : changes.services()) {
       lines.add(step.action() + " " + step.name() + " " + step.dependencies());
       Stream.concat(step.specs(), Stream.ofNullable(step.fallback()).map(ServiceStep.Version::spec))

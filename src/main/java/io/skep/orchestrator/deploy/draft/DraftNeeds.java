@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The rights that a deployment takes: those of the single requests that would do the same. */
 public final class DraftNeeds {
+  /** What {@code docker stop} and {@code docker start} need. */
+  public static final Action TO_TAKE_OVER = new Action(Verb.UPDATE, Kind.CONTAINER);
+
   private final SwarmView view;
   private final Map<Action, String> needs = new LinkedHashMap<>();
 
@@ -53,6 +56,8 @@ public final class DraftNeeds {
     changes.volumes().forEach(each -> all.volume(each.spec(), references));
     changes.services().forEach(step -> all.service(step, references));
     changes.removals().forEach(object -> all.existing(Verb.DELETE, object));
+    Stream.concat(changes.stops().stream(), changes.starts().stream())
+        .forEach(_ -> all.add(List.of(TO_TAKE_OVER), ""));
     return all.needs;
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -13,6 +14,7 @@ import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.SwarmView;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,7 +36,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
       if (other.spec().label(StackSpec.NAMESPACE).filter(stack::equals).isPresent()) {
         besideOrphan(other);
       } else {
-        besideStranger(other);
+        besideStranger(new NodeFacts(view, Inventories.NONE), other);
       }
     }
   }
@@ -59,14 +61,25 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     }
   }
 
-  /** Paths of hosts are often shared between stacks, so only volumes count. */
-  private void besideStranger(Service other) {
+  /** Paths of hosts are often shared between stacks, so only a second instance counts there. */
+  private void besideStranger(NodeFacts nodes, Service other) {
     ServiceSpec old = other.spec();
     for (ServiceStep step : steps) {
       for (String volume : common(step, local(old))) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
         boolean isRenamed = sameProgram(spec, old) && isSingle(spec) && isSingle(old);
         add(step, volume, other, isRenamed, "if it replaces that service, remove that first");
+      }
+      for (String path : common(step, Holdings.storage(old.taskTemplate()).toList())) {
+        ServiceSpec spec = requireNonNull(step.to()).spec();
+        if (path.startsWith("/")
+            && mayHoldData(path)
+            && sameProgram(spec, old)
+            && isSingle(spec)
+            && isSingle(old)
+            && !Collections.disjoint(nodes.eligible(spec), nodes.eligible(old))) {
+          add(step, path, other, true, "if it replaces that service, remove that first");
+        }
       }
     }
   }
@@ -112,10 +125,19 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
   }
 
   private static boolean sameProgram(ServiceSpec one, ServiceSpec other) {
-    return repository(one).equals(repository(other));
+    return sameProgram(one.image(), other.image());
   }
 
-  private static String repository(ServiceSpec spec) {
-    return ImageName.familiar(spec.image()).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+  static boolean sameProgram(String image, String other) {
+    return repository(image).equals(repository(other));
+  }
+
+  /** Whether a volume or path is not one of those to which all programs of a host may write. */
+  static boolean mayHoldData(String source) {
+    return !LocalVolumes.isOfEachHost(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
+  }
+
+  private static String repository(String image) {
+    return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 }

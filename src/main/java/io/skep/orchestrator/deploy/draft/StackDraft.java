@@ -16,11 +16,13 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.Sealed;
 import io.skep.model.SecretBox;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
@@ -117,7 +119,7 @@ public final class StackDraft {
                             null,
                             step.dependencies(),
                             null)
-                        : step)
+                        : keepingVolumes(step))
             .toList();
     services.forEach(this::announceFallback);
     new VolumeChecks(view, services, warnings, problems).check();
@@ -137,6 +139,17 @@ public final class StackDraft {
             options.prune() ? payloads.outdated : List.of(),
             volumes);
     return new Draft(spec, changes, view, payloads.compared, warnings, problems);
+  }
+
+  /** The label alone is no reason for a deployment, which would run the stack's jobs. */
+  private ServiceStep keepingVolumes(ServiceStep step) {
+    Version to = step.to();
+    return to != null
+            && options.keepsVolumes()
+            && view.allows(Feature.ANONYMOUS_VOLUMES)
+            && to.spec().label(AnonymousVolumes.LABEL).isEmpty()
+        ? step.withSpec(to.spec().withLabel(AnonymousVolumes.LABEL, AnonymousVolumes.KEEP))
+        : step;
   }
 
   private void announceFallback(ServiceStep step) {

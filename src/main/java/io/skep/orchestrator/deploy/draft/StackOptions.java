@@ -11,12 +11,14 @@ import java.util.Map;
  * @param images what their registries say about images
  * @param keepDigests whether a service keeps its digest as long as the name of its image stays
  * @param registryAuth the credentials for images; a service without any keeps its own
+ * @param keepsVolumes whether the services that change are to keep their anonymous volumes
  */
 public record StackOptions(
     boolean prune,
     Map<String, Resolved> images,
     boolean keepDigests,
-    Map<String, String> registryAuth) {
+    Map<String, String> registryAuth,
+    boolean keepsVolumes) {
   /** What a tag stands for. */
   public record Resolved(String digest, List<Platform> platforms) {}
 

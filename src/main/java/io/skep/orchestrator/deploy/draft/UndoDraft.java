@@ -11,6 +11,7 @@ import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
@@ -68,16 +69,17 @@ public final class UndoDraft {
     new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
         new StackChanges(
-            undo.successors.networks(),
-            reverse.payloads().stream()
-                .filter(
-                    step ->
-                        SharedSteps.payload(view, step.object())
-                            .filter(held -> held.spec().equals(step.from()))
-                            .isPresent())
-                .toList(),
-            services,
-            reverse.removals().stream().filter(undo::mustGo).toList());
+                undo.successors.networks(),
+                reverse.payloads().stream()
+                    .filter(
+                        step ->
+                            SharedSteps.payload(view, step.object())
+                                .filter(held -> held.spec().equals(step.from()))
+                                .isPresent())
+                    .toList(),
+                services,
+                reverse.removals().stream().filter(undo::mustGo).toList())
+            .withContainers(reverse.stops(), reverse.starts());
     SwarmView prepared =
         new TrialCreations(changes.networks(), List.of(), List.of())
             .in(view, tools.meta(), undo.problems::add);
@@ -131,7 +133,9 @@ public final class UndoDraft {
   }
 
   private Optional<ServiceStep> removal(ServiceStep step, ServiceId id, Service present) {
-    return ServiceUndo.isUntouched(present.spec(), requireNonNull(step.from()).spec())
+    return ServiceUndo.isUntouched(
+            present.spec(),
+            AnonymousVolumes.keptIn(requireNonNull(step.from()).spec(), present.spec()))
         ? Optional.of(
             new ServiceStep(
                 id,

@@ -6,6 +6,8 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -55,6 +57,21 @@ record VolumeChecks(
                 local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
         .distinct()
         .forEach(this::shared);
+    steps.forEach(this::canaries);
+  }
+
+  /** A canary runs beside the old task of its slot, and only the homes show an image's volumes. */
+  private void canaries(ServiceStep step) {
+    ServiceStep.Version to = step.to();
+    if (to != null
+        && to.spec().label(CanaryPolicy.LABEL).isPresent()
+        && AnonymousVolumes.areKept(to.spec().labels())
+        && !isFree(to.spec())
+        && homes(step.name(), AnonymousVolumes.SOURCE).findAny().isPresent()) {
+      problems.add(
+          "%s: a canary and an old task would both write to its anonymous volumes; label it %s=discard if each task may start with empty ones"
+              .formatted(step.name(), AnonymousVolumes.LABEL));
+    }
   }
 
   private void passed(String volume, ServiceStep giver, ServiceStep taker) {

@@ -1,0 +1,75 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.stack.ProjectOrigin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Adds the {@link ProjectOrigin} to a model. */
+final class ProjectOrigins {
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$(?:\\{(\\w+)(?::?-([^}]*))?[^}]*}|(\\w+))");
+
+  private ProjectOrigins() {}
+
+  /** The name is that of COMPOSE_PROJECT_NAME, of the files, or of their directory. */
+  static void addTo(ObjectNode model, Sources sources, UnaryOperator<String> variable) {
+    String chosen = variable.apply("COMPOSE_PROJECT_NAME");
+    String declared = expanded(sources.survey().declaredName(), variable);
+    String directory = sources.original(sources.directory().toString());
+    String name =
+        !chosen.isEmpty()
+            ? chosen
+            : !declared.isEmpty() ? declared : directory.replaceAll(".*/", "");
+    ObjectNode origin =
+        model
+            .putObject(ProjectOrigin.KEY)
+            .put("name", name.toLowerCase(Locale.ROOT).replaceAll("^[^a-z0-9]+|[^a-z0-9_-]", ""))
+            .put("directory", chosen.isEmpty() ? directory : "");
+    model
+        .path("services")
+        .valueStream()
+        .flatMap(service -> service.path("volumes").valueStream())
+        .filter(mount -> mount.path("type").asText().equals("bind"))
+        .map(mount -> mount.path("source"))
+        .map(JsonNode::asText)
+        .distinct()
+        .filter(ProjectOrigins::isFilled)
+        .forEach(origin.putArray("filled")::add);
+  }
+
+  private static String expanded(String text, UnaryOperator<String> variable) {
+    return VARIABLE
+        .matcher(text)
+        .replaceAll(
+            found -> {
+              String value = variable.apply(found.group(found.group(1) == null ? 3 : 1));
+              return Matcher.quoteReplacement(
+                  value.isEmpty() && found.group(2) != null ? found.group(2) : value);
+            });
+  }
+
+  private static boolean isFilled(String source) {
+    try {
+      Path path = Path.of(source);
+      if (!Files.isDirectory(path)) {
+        return Files.exists(path);
+      }
+      try (Stream<Path> entries = Files.list(path)) {
+        return entries.anyMatch(entry -> !entry.getFileName().toString().startsWith(".git"));
+      }
+    } catch (IOException e) {
+      return true; // A database's directory is closed to its user.
+    } catch (InvalidPathException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.ContainerStep;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.FoundContainer.Mounted;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.Dependency;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The containers that Compose has made from a stack's files.
+ *
+ * @param all those of one project, on any node
+ */
+record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Placed> all) {
+  static final String OTHER_PROJECT = "if this is another project, set COMPOSE_PROJECT_NAME=%s";
+
+  static ComposeProject found(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
+    List<Placed> containers = nodes.containers();
+    String name =
+        plan.projects().stream()
+            .flatMap(
+                wanted ->
+                    containers.stream()
+                        .map(Placed::container)
+                        .filter(it -> wanted.equals(it.project()) || wanted.equals(it.directory())))
+            .map(FoundContainer::project)
+            .findFirst()
+            .orElse(null);
+    return new ComposeProject(
+        plan,
+        nodes,
+        remarks,
+        containers.stream().filter(each -> each.container().project().equals(name)).toList());
+  }
+
+  /** Returns the containers whose place a service takes. */
+  List<Placed> of(ServiceStep step) {
+    if (step.action() == ServiceStep.Action.REMOVE) {
+      return List.of();
+    }
+    List<Placed> own =
+        all.stream()
+            .filter(it -> step.name().equals(stack() + "_" + it.container().service()))
+            .toList();
+    // The same project may run on other hosts too, which constraints keep out of the stack.
+    Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(plan.spec(step));
+    List<Placed> near = own.stream().filter(each -> eligible.contains(each.node())).toList();
+    List<Placed> meant = near.isEmpty() ? own : near;
+    Set<NodeId> live = nodesOf(meant.stream().filter(each -> each.container().mayRun()).toList());
+    return meant.stream().filter(each -> live.isEmpty() || live.contains(each.node())).toList();
+  }
+
+  /** Whether a container is one whose place a service takes. */
+  boolean includes(Placed container) {
+    return steps().stream().anyMatch(step -> of(step).contains(container));
+  }
+
+  /** Returns the anonymous volumes of a container that a new service would go on with. */
+  List<Mounted> anonymous(ServiceStep step, FoundContainer container) {
+    if (step.action() != ServiceStep.Action.CREATE
+        || plan.spec(step)
+            .label(AnonymousVolumes.LABEL)
+            .filter(AnonymousVolumes.DISCARD::equals)
+            .isPresent()) {
+      return List.of();
+    }
+    return container.mounts().stream()
+        .filter(Mounted::anonymous)
+        .filter(
+            found ->
+                Holdings.mounts(plan.spec(step).taskTemplate())
+                    .noneMatch(it -> !it.lacksName() && found.target().equals(it.target())))
+        .toList();
+  }
+
+  /** Returns the containers to stop. */
+  List<ContainerStep> stops() {
+    return steps().stream()
+        .filter(_ -> plan.takesOver())
+        .flatMap(
+            step ->
+                of(step).stream().filter(it -> it.container().mayRun()).map(it -> stop(step, it)))
+        .toList();
+  }
+
+  private ContainerStep stop(ServiceStep step, Placed placed) {
+    FoundContainer container = placed.container();
+    return new ContainerStep(
+        placed.node(),
+        nodes.name(placed.node()),
+        container.id(),
+        container.name(),
+        step.name(),
+        step.dependencies().stream().map(Dependency::service).toList(),
+        container.running(),
+        container.restart());
+  }
+
+  /** Adds the findings. */
+  void check() {
+    steps().forEach(step -> of(step).forEach(each -> checkMounts(step, each)));
+    if (plan.takesOver()) {
+      checkTakeOver();
+      return;
+    }
+    List<Placed> running = concerned().stream().filter(it -> it.container().mayRun()).toList();
+    if (!running.isEmpty()) {
+      remarks.refuse(
+          subject(),
+          "it has %s, which would run beside the stack; --take-over stops them and keeps their data%s"
+              .formatted(words(running), ifOther()));
+    } else if (!withAnonymous().isEmpty()) {
+      remarks.refuse(
+          subject(),
+          "it has data in the anonymous volumes of %s; --take-over keeps them, and docker compose down gives them up%s"
+              .formatted(words(withAnonymous()), ifOther()));
+    }
+  }
+
+  private void checkTakeOver() {
+    if (!nodes.view().allows(Feature.TAKE_OVERS)) {
+      remarks.refuse("--take-over", Feature.TAKE_OVERS.refusal().message());
+    }
+    List<NodeId> silent = nodes.silent(nodes.view().nodes().keySet());
+    if (all.isEmpty() && !silent.isEmpty()) {
+      remarks.refuseIf(
+          steps().stream().anyMatch(step -> step.action() == ServiceStep.Action.CREATE),
+          "--take-over",
+          "no node has the project, but %s; bring it back, or drain it"
+              .formatted(nodes.silence(silent)));
+    } else if (all.isEmpty()) {
+      remarks.note("--take-over", "no node has a container of the project");
+    }
+    if (!withAnonymous().isEmpty() && plan.hidden().contains(Hidden.VOLUMES)) {
+      remarks.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
+    }
+    for (ServiceStep step : steps()) {
+      if (nodesOf(of(step)).size() > 1 && !plan.spec(step).isGlobal()) {
+        remarks.refuse(
+            step.name(),
+            "the project has %s; constrain it to the node whose containers it takes over"
+                .formatted(words(of(step))));
+      }
+    }
+    List<Placed> others =
+        all.stream().filter(it -> it.container().mayRun() && !includes(it)).toList();
+    if (!others.isEmpty()) {
+      remarks.warn(
+          subject(),
+          "no service takes the place of %s, which stay and cannot reach the stack"
+              .formatted(words(others)));
+    }
+  }
+
+  /** Another name of the project, or another directory, gives the same files other mounts. */
+  private void checkMounts(ServiceStep step, Placed placed) {
+    ServiceSpec spec = plan.spec(step);
+    boolean isRenamed = !placed.container().project().equals(stack());
+    for (Storage storage : Storage.newIn(step)) {
+      boolean isEmpty =
+          !Objects.requireNonNull(nodes.answers().found().get(placed.node())).has(storage.source());
+      placed.container().mounts().stream()
+          .filter(old -> old.target().equals(storage.target()) && isEmpty && storage.local())
+          .filter(
+              old -> Storage.of(spec).stream().noneMatch(it -> it.source().equals(old.source())))
+          .filter(old -> !plan.inProject(storage.source()).contains(old.source()))
+          .filter(_ -> !VolumeChecks.isFree(spec) && (isRenamed || placed.container().mayRun()))
+          .forEach(
+              old ->
+                  remarks.refuse(
+                      step.name(),
+                      "%s does not exist, and %s has its data in %s; mount that, or label the service %s=freely to start without them"
+                          .formatted(
+                              storage.words(),
+                              words(List.of(placed)),
+                              old.source(),
+                              DataPolicy.LABEL)));
+    }
+  }
+
+  private List<Placed> concerned() {
+    return steps().stream().flatMap(step -> of(step).stream()).toList();
+  }
+
+  private List<Placed> withAnonymous() {
+    return steps().stream()
+        .flatMap(step -> of(step).stream().filter(it -> !anonymous(step, it.container()).isEmpty()))
+        .toList();
+  }
+
+  static Set<NodeId> nodesOf(List<Placed> containers) {
+    return containers.stream().map(Placed::node).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private String words(List<Placed> containers) {
+    return nodesOf(containers).stream()
+        .map(
+            node ->
+                NodeFacts.some(
+                        containers.stream()
+                            .filter(each -> each.node().equals(node))
+                            .map(each -> each.container().name())
+                            .toList())
+                    + " on "
+                    + nodes.name(node))
+        .collect(Collectors.joining(" and "));
+  }
+
+  private String ifOther() {
+    return all.getFirst().container().project().equals(stack())
+        ? ""
+        : "; " + OTHER_PROJECT.formatted(stack());
+  }
+
+  private String subject() {
+    return "Compose project " + all.getFirst().container().project();
+  }
+
+  private List<ServiceStep> steps() {
+    return plan.draft().changes().services();
+  }
+
+  private String stack() {
+    return plan.draft().spec().stack();
+  }
+}

@@ -1,0 +1,349 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.Sha256;
+import io.skep.model.SlotData;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Sends the services that begin to mount storage to the node that has it, by {@link DataHosts}.
+ * Under Compose all services see the same files, so those that share storage get the same node.
+ */
+record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
+  private static final String CHOOSE =
+      "name the node with the label %s, or set %s=freely if any will do"
+          .formatted(DataHosts.LABEL, DataPolicy.LABEL);
+
+  /** Returns the steps with the labels that they need. */
+  List<ServiceStep> placed(List<ServiceStep> steps) {
+    Map<String, NodeId> hosts = new HashMap<>();
+    for (List<ServiceStep> group : groups(steps)) {
+      List<ServiceStep> movers = group.stream().filter(this::moves).toList();
+      if (!movers.isEmpty()) {
+        host(group, movers)
+            .ifPresent(
+                host ->
+                    movers.stream()
+                        .filter(step -> fixed(step).isEmpty())
+                        .forEach(step -> hosts.put(step.name(), host)));
+      }
+    }
+    return steps.stream()
+        .map(
+            step ->
+                Optional.ofNullable(hosts.get(step.name())).map(it -> tied(step, it)).orElse(step))
+        .toList();
+  }
+
+  private List<List<ServiceStep>> groups(List<ServiceStep> steps) {
+    List<List<ServiceStep>> groups = new ArrayList<>();
+    for (ServiceStep step : steps) {
+      if (step.action() == ServiceStep.Action.REMOVE
+          || plan.spec(step).isGlobal()
+          || VolumeChecks.isFree(plan.spec(step))) {
+        continue;
+      }
+      List<ServiceStep> joined = new ArrayList<>(List.of(step));
+      for (List<ServiceStep> other : List.copyOf(groups)) {
+        if (plan.isCompose()
+            && other.stream().anyMatch(each -> share(each, step))
+            && !Collections.disjoint(eligible(other), eligible(joined))) {
+          groups.remove(other);
+          joined.addAll(0, other);
+        }
+      }
+      groups.add(joined);
+    }
+    return groups;
+  }
+
+  private boolean share(ServiceStep one, ServiceStep other) {
+    return local(one)
+        .anyMatch(
+            a ->
+                local(other)
+                    .anyMatch(
+                        b ->
+                            (a.writable() || b.writable())
+                                && ((a.source() + "/").startsWith(b.source() + "/")
+                                    || b.source().startsWith(a.source() + "/"))));
+  }
+
+  /** Returns the node for the movers; empty if they need none, or if there is a problem. */
+  private Optional<NodeId> host(List<ServiceStep> group, List<ServiceStep> movers) {
+    String who = movers.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
+    Set<NodeId> eligible = eligible(group);
+    Set<NodeId> fixed = union(group.stream().map(this::fixed));
+    Set<NodeId> candidates = new TreeSet<>(fixed.isEmpty() ? eligible : fixed);
+    List<Storage> storage =
+        movers.stream()
+            .flatMap(
+                step ->
+                    local(step).filter(it -> fixed.isEmpty() || Storage.newIn(step).contains(it)))
+            .toList();
+    List<Storage> found = storage.stream().filter(each -> !having(each).isEmpty()).toList();
+    Set<NodeId> composed =
+        union(
+            movers.stream()
+                .filter(step -> step.from() == null)
+                .map(step -> ComposeProject.nodesOf(project.of(step))));
+    found.forEach(each -> candidates.retainAll(having(each)));
+    if (composed.size() == 1 && !isChosen(movers)) {
+      candidates.retainAll(composed);
+    }
+    if (eligible.isEmpty()) {
+      return Optional.empty(); // The forecast says why no node fits.
+    }
+    if (candidates.isEmpty()) {
+      if (!isChosen(movers) || !fixed.isEmpty()) {
+        apart(who, found, composed, fixed.isEmpty() ? eligible : fixed, !fixed.isEmpty(), movers);
+      }
+      return Optional.empty();
+    }
+    if (!fixed.isEmpty()) {
+      return Optional.of(fixed).filter(it -> it.size() == 1).map(it -> it.iterator().next());
+    }
+    if (isChosen(movers)) {
+      return Optional.empty();
+    }
+    if (found.isEmpty() && composed.isEmpty()) {
+      requireAnswers(who, storage, eligible);
+      return plan.isCompose() && sharesOrBinds(group, storage) && !isSpread(group)
+          ? preferred(candidates, who)
+          : Optional.empty();
+    }
+    return withData(who, group, storage, eligible, ownOfCompose(found, candidates));
+  }
+
+  private Optional<NodeId> withData(
+      String who,
+      List<ServiceStep> group,
+      List<Storage> storage,
+      Set<NodeId> eligible,
+      Set<NodeId> candidates) {
+    List<Storage> found = storage.stream().filter(each -> !having(each).isEmpty()).toList();
+    boolean isEverywhere = candidates.equals(eligible);
+    if (!plan.isCompose() || isSpread(group)) {
+      boolean isClear = candidates.size() == 1 && group.stream().allMatch(this::isSingle);
+      if (!isEverywhere && !isClear) {
+        remarks.refuseIf(
+            plan.isCompose(),
+            who,
+            "%s, but it may start on other nodes; %s".formatted(where(found), CHOOSE));
+      }
+      return isEverywhere || !isClear ? Optional.empty() : preferred(candidates, who);
+    }
+    if (candidates.size() == 1) {
+      return isEverywhere && !sharesOrBinds(group, storage)
+          ? Optional.empty()
+          : preferred(candidates, who);
+    }
+    // A path that each node has is on a shared file system, or part of how the hosts are set up.
+    List<Storage> unclear =
+        found.stream()
+            .filter(
+                each -> each.writable() && !(each.isPath() && having(each).containsAll(eligible)))
+            .toList();
+    if (!unclear.isEmpty()) {
+      remarks.refuse(
+          who, "%s, and it is not known which has the data; %s".formatted(where(unclear), CHOOSE));
+      return Optional.empty();
+    }
+    return isEverywhere && storage.stream().noneMatch(Storage::writable)
+        ? Optional.empty()
+        : preferred(candidates, who);
+  }
+
+  /**
+   * Among volumes of the same name, the only one that Compose has created has the project's data.
+   */
+  private Set<NodeId> ownOfCompose(List<Storage> found, Set<NodeId> candidates) {
+    Set<NodeId> own = new TreeSet<>(candidates);
+    own.removeIf(
+        id ->
+            found.stream()
+                .flatMap(it -> volume(id, it).stream())
+                .allMatch(it -> it.project().isEmpty()));
+    return own.size() == 1 ? own : candidates;
+  }
+
+  private void apart(
+      String who,
+      List<Storage> found,
+      Set<NodeId> composed,
+      Set<NodeId> allowed,
+      boolean isFixed,
+      List<ServiceStep> movers) {
+    String data =
+        Stream.of(
+                where(found),
+                composed.isEmpty() ? "" : "Compose has run it on " + nodes.names(composed))
+            .filter(text -> !text.isEmpty())
+            .collect(Collectors.joining(", "));
+    // A user who has named the node may know better, unless something must exist there.
+    boolean isMeant = isChosen(movers) && found.stream().allMatch(Storage::created);
+    remarks.refuseIf(
+        plan.isCompose() && !isMeant && Collections.disjoint(allowed, nodes.answers().old()),
+        who,
+        "%s, and it %s %s; bring its data together on one node, and constrain it to that, or label it %s=freely to start without them"
+            .formatted(
+                data,
+                isFixed ? "belongs on" : "may run on",
+                nodes.names(allowed),
+                DataPolicy.LABEL));
+  }
+
+  /** What no node has may be on one that has not answered. */
+  private void requireAnswers(String who, List<Storage> storage, Set<NodeId> eligible) {
+    List<NodeId> silent = nodes.silent(eligible);
+    List<String> unknown =
+        storage.stream().filter(Storage::created).map(Storage::words).distinct().toList();
+    if (!silent.isEmpty() && !unknown.isEmpty()) {
+      remarks.refuseIf(
+          plan.isCompose(),
+          who,
+          "%s, and may have %s; bring it back or drain it, or %s"
+              .formatted(nodes.silence(silent), NodeFacts.some(unknown), CHOOSE));
+    }
+  }
+
+  /** Prefers the node on which Compose would run, and gives the same answer each time. */
+  private Optional<NodeId> preferred(Set<NodeId> candidates, String who) {
+    Set<NodeId> withFiles = nodes.answers().nodesWith(plan.origin().directory());
+    return candidates.stream()
+        .min(
+            Comparator.comparing(
+                    (NodeId id) ->
+                        !nodes.answers().found().containsKey(id) || !nodes.node(id).isActive())
+                .thenComparing(id -> !withFiles.contains(id))
+                .thenComparing(id -> !id.value().equals(plan.origin().node()))
+                .thenComparing(id -> HexFormat.of().formatHex(Sha256.of(who + nodes.name(id)))));
+  }
+
+  private ServiceStep tied(ServiceStep step, NodeId host) {
+    ServiceSpec spec = plan.spec(step);
+    int eligible = nodes.eligible(spec).size();
+    if (!nodes.view().allows(Feature.DATA_HOSTS)) {
+      if (eligible > 1) {
+        remarks.refuseIf(
+            plan.isCompose() && local(step).anyMatch(each -> !having(each).isEmpty()),
+            step.name(),
+            "it may start away from its data until the upgrade is finished; constrain it to "
+                + nodes.name(host));
+      }
+      return step;
+    }
+    if (eligible > 1) {
+      remarks.note(
+          step.name(), "stays on " + nodes.name(host) + ", with its volumes and directories");
+    }
+    return step.withSpec(spec.withLabel(DataHosts.LABEL, nodes.inLabel(host)));
+  }
+
+  private boolean moves(ServiceStep step) {
+    return Storage.newIn(step).stream().anyMatch(Storage::local)
+        || (step.action() == ServiceStep.Action.CREATE
+            && !AnonymousVolumes.adopted(plan.spec(step).labels()).isEmpty());
+  }
+
+  /** Returns the nodes to which a service is tied already: by its slots' homes, or by its label. */
+  private Set<NodeId> fixed(ServiceStep step) {
+    ServiceSpec spec = plan.spec(step);
+    Set<NodeId> homes =
+        nodes.view().shared().homes().of(step.name()).values().stream()
+            .flatMap(slot -> slot.of(LocalVolumes.withHomes(DeclaredSpec.task(spec))).stream())
+            .filter(home -> !home.isNamed())
+            .map(SlotData.Home::node)
+            .filter(nodes.eligible(spec)::contains)
+            .collect(Collectors.toSet());
+    return homes.isEmpty()
+        ? union(DataHosts.of(spec).values().stream().distinct().map(nodes::named))
+        : homes;
+  }
+
+  private boolean isChosen(List<ServiceStep> movers) {
+    return movers.stream().anyMatch(step -> plan.spec(step).label(DataHosts.LABEL).isPresent());
+  }
+
+  /** Whether the scheduler would not keep them with their storage by itself. */
+  private boolean sharesOrBinds(List<ServiceStep> group, List<Storage> storage) {
+    return group.size() > 1
+        || !isSingle(group.getFirst())
+        || storage.stream().anyMatch(each -> each.isPath() || !each.writable());
+  }
+
+  private boolean isSingle(ServiceStep step) {
+    return plan.spec(step).replicas().orElse(1L) <= 1;
+  }
+
+  /** Whether the files ask for replicas on several nodes. */
+  private boolean isSpread(List<ServiceStep> group) {
+    return group.stream()
+        .filter(step -> !isSingle(step))
+        .flatMap(
+            step -> Stream.<Placement>ofNullable(DeclaredSpec.task(plan.spec(step)).placement()))
+        .anyMatch(
+            it ->
+                it.maxReplicas() > 0 || (it.preferences() != null && !it.preferences().isEmpty()));
+  }
+
+  /** Leaves out the volumes that are on a file server, as far as each node knows them. */
+  private Stream<Storage> local(ServiceStep step) {
+    return Storage.of(plan.spec(step)).stream()
+        .filter(Storage::local)
+        .filter(
+            each ->
+                having(each).isEmpty()
+                    || !eligible(List.of(step)).stream()
+                        .filter(nodes.answers().found()::containsKey)
+                        .allMatch(
+                            id -> volume(id, each).filter(Inventory.Volume::remote).isPresent()));
+  }
+
+  private Optional<Inventory.Volume> volume(NodeId node, Storage storage) {
+    return Optional.ofNullable(nodes.answers().found().get(node))
+        .flatMap(it -> it.volume(storage.source()));
+  }
+
+  private Set<NodeId> having(Storage storage) {
+    return nodes.answers().nodesWith(storage.source());
+  }
+
+  private String where(List<Storage> found) {
+    return NodeFacts.some(
+        found.stream()
+            .map(it -> it.words() + " is on " + nodes.names(having(it)))
+            .distinct()
+            .toList());
+  }
+
+  private Set<NodeId> eligible(List<ServiceStep> group) {
+    Set<NodeId> all = new TreeSet<>(nodes.view().nodes().keySet());
+    group.forEach(step -> all.retainAll(nodes.eligible(plan.spec(step))));
+    return all;
+  }
+
+  private static Set<NodeId> union(Stream<Set<NodeId>> sets) {
+    return sets.flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,157 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.NodeId;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
+import io.skep.model.inventory.BoundPort;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.FoundContainer.Mounted;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import io.skep.state.Endpoints;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the containers and programs outside of the swarm that have a service's storage or ports.
+ */
+record ForeignContainers(
+    NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
+  /** Returns the fixed ports that a step begins to publish. */
+  static Stream<PortConfig> newPorts(ServiceStep step) {
+    List<String> old =
+        Stream.ofNullable(step.from())
+            .flatMap(from -> Endpoints.ports(from.spec()).stream())
+            .map(ForeignContainers::text)
+            .toList();
+    return Stream.ofNullable(step.to())
+        .flatMap(to -> Endpoints.ports(to.spec()).stream())
+        .filter(port -> port.publishedPort() != 0 && !old.contains(text(port)));
+  }
+
+  static String text(PortConfig port) {
+    return port.publishedPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
+  }
+
+  /** Adds the findings. */
+  void check() {
+    List<Placed> others =
+        nodes.containers().stream()
+            .filter(each -> each.container().mayRun() && !isTask(each.container()))
+            .filter(each -> !project.includes(each))
+            .toList();
+    for (ServiceStep step : plan.changed()) {
+      ServiceSpec spec = plan.spec(step);
+      Set<NodeId> eligible = nodes.eligible(spec);
+      for (Storage storage : Storage.newIn(step)) {
+        if (storage.writable() && !VolumeChecks.isFree(spec)) {
+          others.stream()
+              .filter(each -> eligible.contains(each.node()) || isRemote(each.node(), storage))
+              .forEach(each -> writer(step, storage, each));
+        }
+      }
+      newPorts(step).forEach(port -> port(step, port, eligible, others));
+    }
+  }
+
+  /** The tasks of this swarm are in the view, where {@link SecondWriters} finds them. */
+  private boolean isTask(FoundContainer container) {
+    return container.project().isEmpty()
+        && plan.changed().stream().anyMatch(step -> step.id().value().equals(container.service()));
+  }
+
+  private boolean isRemote(NodeId node, Storage storage) {
+    return Objects.requireNonNull(nodes.answers().found().get(node))
+        .volume(storage.source())
+        .filter(volume -> volume.remote())
+        .isPresent();
+  }
+
+  /**
+   * Programs often share a directory, so there only what looks like a second instance is refused.
+   */
+  private void writer(ServiceStep step, Storage storage, Placed other) {
+    FoundContainer container = other.container();
+    boolean isSameProgram = SecondWriters.sameProgram(container.image(), plan.spec(step).image());
+    for (Mounted mount : container.mounts()) {
+      boolean isSame = mount.source().equals(storage.source());
+      if (mount.writable()
+          && SecondWriters.mayHoldData(mount.source())
+          && SecondWriters.mayHoldData(storage.source())
+          && (isSame || (isSameProgram && mount.overlaps(storage.source())))) {
+        remarks.refuseIf(
+            !storage.isPath() || isSameProgram || mount.target().equals(storage.target()),
+            step.name(),
+            "it would write to %s beside %s%s; %s, or label the service %s=freely if they can share it"
+                .formatted(
+                    storage.words(),
+                    words(other),
+                    container.running() ? "" : ", which its restart policy starts with the engine",
+                    container.running() ? "stop that" : "remove that",
+                    DataPolicy.LABEL));
+      }
+    }
+  }
+
+  /** The routing mesh needs a port on each node, but serves it as long as one has it free. */
+  private void port(ServiceStep step, PortConfig port, Set<NodeId> eligible, List<Placed> others) {
+    PublishScope scope = PublishLabels.of(plan.spec(step).labels()).scope(port);
+    Set<NodeId> needed = new TreeSet<>(nodes.answers().found().keySet());
+    if (PublishMode.HOST.is(port.publishMode())) {
+      needed.retainAll(eligible);
+    }
+    List<Placed> holders =
+        others.stream()
+            .filter(each -> needed.contains(each.node()))
+            .filter(each -> collides(each.container().ports(), port, scope))
+            .toList();
+    List<NodeId> listening =
+        needed.stream()
+            .filter(
+                id ->
+                    collides(
+                        Objects.requireNonNull(nodes.answers().found().get(id)).listeners(),
+                        port,
+                        scope))
+            .toList();
+    List<String> users =
+        Stream.concat(
+                holders.stream().map(this::words),
+                listening.stream().map(id -> "a program on " + nodes.name(id)))
+            .toList();
+    if (!users.isEmpty()) {
+      remarks.refuseIf(
+          plan.isCompose() && (!holders.isEmpty() || listening.size() == needed.size()),
+          step.name(),
+          "port %s is in use by %s; stop that, or publish another port"
+              .formatted(text(port), NodeFacts.some(users)));
+    }
+  }
+
+  private static boolean collides(List<BoundPort> bound, PortConfig port, PublishScope scope) {
+    return bound.stream()
+        .filter(each -> each.port().equals(text(port)))
+        .anyMatch(
+            each ->
+                each.address().isEmpty() || scope.contains(InetAddress.ofLiteral(each.address())));
+  }
+
+  private String words(Placed each) {
+    String project = each.container().project();
+    return (plan.seesContainers()
+            ? "the container "
+                + each.container().name()
+                + (project.isEmpty() ? "" : " of the Compose project " + project)
+            : "a container outside of the swarm")
+        + " on "
+        + nodes.name(each.node());
+  }
+}

@@ -1,0 +1,147 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.model.inventory.Inventories;
+import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.ProjectOrigin;
+import io.skep.model.stack.StackReading;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Completes a draft with what only the nodes know. It asks only about what the draft's changes
+ * mount and publish, which its author has the right to use.
+ *
+ * @param takesOver whether the containers of the Compose project are to be stopped
+ */
+public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, Set<Hidden> hidden) {
+  /** What the author may not know or use, beyond what the stack itself names. */
+  public enum Hidden {
+    CONTAINERS,
+    VOLUMES
+  }
+
+  /** Returns what the nodes must be asked; nothing if the draft is refused anyway. */
+  public InventoryQuery query() {
+    List<ServiceStep> steps = draft.problems().isEmpty() ? changed() : List.of();
+    List<Storage> storage =
+        steps.stream()
+            .filter(step -> !Storage.newIn(step).isEmpty())
+            .flatMap(step -> Storage.of(spec(step)).stream())
+            .toList();
+    List<String> volumes =
+        storage.stream().filter(it -> !it.isPath()).map(Storage::source).toList();
+    List<String> paths = storage.stream().filter(Storage::isPath).map(Storage::source).toList();
+    boolean needsProject =
+        draft.problems().isEmpty()
+            && (takesOver
+                || !storage.isEmpty()
+                || steps.stream().anyMatch(it -> it.from() == null));
+    return new InventoryQuery(
+        both(volumes, volumes.stream().flatMap(it -> inProject(it).stream()).toList()),
+        both(
+            paths,
+            paths.stream().anyMatch(this::isRelative) ? List.of(origin.directory()) : List.of()),
+        steps.stream().flatMap(ForeignContainers::newPorts).map(ForeignContainers::text).toList(),
+        needsProject ? projects() : List.of(),
+        steps.stream().filter(AdoptedVolumes::beginsToKeep).map(it -> it.id().value()).toList());
+  }
+
+  /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
+  public Draft completed(Inventories answers) {
+    if (query().asksNothing()) {
+      return draft;
+    }
+    NodeFacts nodes = new NodeFacts(draft.view(), answers);
+    Remarks remarks = new Remarks();
+    if (!answers.old().isEmpty()) {
+      remarks.refuseIf(
+          takesOver && answers.found().isEmpty(),
+          nodes.names(answers.old()),
+          "not asked for volumes, containers and ports, as an earlier release of Skep runs there");
+    }
+    ComposeProject project = ComposeProject.found(this, nodes, remarks);
+    project.check();
+    new ForeignContainers(this, nodes, project, remarks).check();
+    new MissingStorage(this, nodes, remarks).check();
+    List<ServiceStep> adopting =
+        draft.changes().services().stream()
+            .map(new AdoptedVolumes(nodes, project, remarks)::addTo)
+            .toList();
+    StackChanges changes =
+        draft
+            .changes()
+            .withServices(new DataPlacement(this, nodes, project, remarks).placed(adopting))
+            .withContainers(project.stops(), List.of());
+    StackReading reading = draft.reading();
+    return new Draft(
+        draft.spec(),
+        changes,
+        draft.view(),
+        draft.compared(),
+        both(both(remarks.warnings, draft.warnings()), remarks.notes),
+        List.copyOf(remarks.problems),
+        reading == null
+            ? null
+            : new StackReading(
+                reading.format(),
+                reading.reason(),
+                Set.copyOf(both(reading.harmless(), remarks.notes))));
+  }
+
+  /**
+   * Whether the files have Compose's meaning. What Swarm would do is no reason to refuse others.
+   */
+  boolean isCompose() {
+    String format = draft.spec().format();
+    return format != null && !format.equals("stack");
+  }
+
+  boolean seesContainers() {
+    return takesOver || !hidden.contains(Hidden.CONTAINERS);
+  }
+
+  /** Returns the names and the directory that the stack's Compose project may have, best first. */
+  List<String> projects() {
+    return Stream.of(draft.spec().stack(), origin.name(), origin.directory())
+        .filter(each -> seesContainers() && !each.isEmpty())
+        .toList();
+  }
+
+  /** Returns the name that Compose would give a volume of the stack, if that is another. */
+  List<String> inProject(String volume) {
+    String stack = draft.spec().stack();
+    return volume.startsWith(stack + "_")
+            && !origin.name().isEmpty()
+            && !origin.name().equals(stack)
+            && !hidden.contains(Hidden.VOLUMES)
+        ? List.of(origin.name() + volume.substring(stack.length()))
+        : List.of();
+  }
+
+  boolean isRelative(String path) {
+    return origin.directory().startsWith("/") && path.startsWith(origin.directory() + "/");
+  }
+
+  /** Returns the steps that give a service a spec. */
+  List<ServiceStep> changed() {
+    return draft.changes().services().stream().filter(step -> step.to() != null).toList();
+  }
+
+  /** Returns the spec that a service has after a step which does not remove it. */
+  ServiceSpec spec(ServiceStep step) {
+    return step.changes()
+        ? requireNonNull(step.to()).spec()
+        : draft.view().service(step.id()).orElseThrow().value().spec();
+  }
+
+  private static List<String> both(Collection<String> some, Collection<String> more) {
+    return Stream.concat(some.stream(), more.stream()).toList();
+  }
+}

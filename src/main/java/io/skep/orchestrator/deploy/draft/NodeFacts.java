@@ -1,0 +1,89 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventories;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.SwarmView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The nodes of a swarm, with what they have answered. */
+record NodeFacts(SwarmView view, Inventories answers) {
+  private static final int MOST_NAMED = 8;
+
+  /** A container, and its node. */
+  record Placed(NodeId node, FoundContainer container) {}
+
+  List<Placed> containers() {
+    return answers.found().entrySet().stream()
+        .flatMap(
+            each -> each.getValue().containers().stream().map(it -> new Placed(each.getKey(), it)))
+        .filter(each -> view.node(each.node()).isPresent())
+        .toList();
+  }
+
+  /** Returns the nodes that the service's constraints allow, whatever their state. */
+  Set<NodeId> eligible(ServiceSpec spec) {
+    return view.nodes().entrySet().stream()
+        .filter(
+            node ->
+                Eligibility.meets(
+                    node.getKey(), node.getValue().value(), DeclaredSpec.task(spec).placement()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns those of these nodes that should have answered. A drain has given a node up. */
+  List<NodeId> silent(Collection<NodeId> among) {
+    return among.stream()
+        .filter(id -> answers.silent().containsKey(id) && !node(id).isDrained())
+        .toList();
+  }
+
+  /** Says why these nodes have not answered. */
+  String silence(List<NodeId> nodes) {
+    return "%s could not be asked (%s)"
+        .formatted(names(nodes), answers.silent().get(nodes.getFirst()));
+  }
+
+  Node node(NodeId id) {
+    return view.node(id).orElseThrow().value();
+  }
+
+  String name(NodeId id) {
+    return view.node(id)
+        .map(node -> node.value().description())
+        .map(NodeDescription::hostname)
+        .orElse(id.value());
+  }
+
+  /** Returns what a label calls a node: its host name, unless that is ambiguous. */
+  String inLabel(NodeId id) {
+    return name(id).matches("[\\w.-]+") && named(name(id)).size() == 1 ? name(id) : id.value();
+  }
+
+  /** Returns the nodes with this host name or id. */
+  Set<NodeId> named(String host) {
+    return view.nodes().keySet().stream()
+        .filter(id -> id.value().equals(host) || name(id).equals(host))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  String names(Collection<NodeId> nodes) {
+    return some(nodes.stream().map(this::name).sorted().toList());
+  }
+
+  /** Joins the first few of these words. */
+  static String some(List<String> words) {
+    return words.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+        + (words.size() > MOST_NAMED ? " and " + (words.size() - MOST_NAMED) + " more" : "");
+  }
+}

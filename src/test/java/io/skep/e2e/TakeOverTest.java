@@ -1,0 +1,133 @@
+package io.skep.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.ComposeTools;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A project that runs under Docker Compose moves to {@code skep deploy}, on a real engine. */
+@EngineTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class TakeOverTest {
+  /** The database notes each start and each graceful end in all of its four kinds of storage. */
+  private static final String PROJECT =
+      """
+      services:
+        db:
+          image: database
+          restart: always
+          environment: {RELEASE: "%s"}
+          command:
+            - sh
+            - -c
+            - >-
+              note() { echo $$1 | tee -a /named/log /bound/log /anonymous/log /image/log; };
+              note open; trap 'note close; exit' TERM; sleep 600 & wait
+          volumes: ["data:/named", "./data:/bound", /anonymous]
+        web:
+          image: busybox
+          command: %s
+          stop_signal: SIGKILL
+          ports: ["8080:80"]
+          volumes: [%s]
+          depends_on: [db]
+      volumes: {data: {}}
+      """;
+
+  private static final String SERVES = "httpd -f";
+
+  private SkepDaemon daemon;
+  private Path file;
+
+  private Ran deploy(String... arguments) {
+    List<String> all =
+        new ArrayList<>(List.of("deploy", "-c", file.toString(), "--resolve-image=never"));
+    all.addAll(List.of(arguments));
+    return daemon.skep(Duration.ofMinutes(3), all.toArray(String[]::new));
+  }
+
+  private void assertNotes(String container, String... expected) {
+    String notes = "for d in named bound anonymous image; do echo $(cat /$d/log); done";
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(daemon.docker().run("exec", container, "sh", "-c", notes).out().lines())
+                    .hasSize(4)
+                    .containsOnly(String.join(" ", expected)));
+  }
+
+  private static String state(EngineHost host) {
+    return host.docker()
+        .ok("inspect", "-f", "{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}", "shop-db-1")
+        .strip();
+  }
+
+  private static void composeUp(EngineHost host, Path file) {
+    String id = host.docker().ok("create", "busybox", "true").strip();
+    host.docker().ok("commit", "--change", "VOLUME /image", id, "database");
+    ProcessBuilder up =
+        new ProcessBuilder(
+            ComposeTools.directory().resolve("docker-compose").toString(),
+            "-f",
+            file.toString(),
+            "up",
+            "-d");
+    up.environment().put("DOCKER_HOST", host.engineUri().toString());
+    Ran.of(Duration.ofMinutes(2), up).orThrow();
+  }
+
+  @Test
+  void aProjectMovesInWithItsDataOrRunsOnAsBefore(EngineHost host) throws IOException {
+    file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
+    Files.writeString(file, PROJECT.formatted(1, SERVES, ""));
+    composeUp(host, file);
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      daemon = started;
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+
+      Ran refused = deploy("shop");
+      assertThat(refused.exit()).as("%s", refused).isEqualTo(1);
+      assertThat(refused.out()).contains("shop-db-1", "shop-web-1", "--take-over");
+      assertThat(deploy("--take-over", "other").out())
+          .contains("Compose has the data in shop_data");
+
+      Files.writeString(file, PROJECT.formatted(1, "nonsense", ""));
+      Ran failed = deploy("--take-over", "shop");
+      assertThat(failed.exit()).as("%s", failed).isEqualTo(3);
+      assertThat(state(host)).isEqualTo("running always");
+      assertNotes("shop-db-1", "open close open close open");
+
+      Files.writeString(file, PROJECT.formatted(1, SERVES, "./new/pages:/pages"));
+      assertThat(deploy("--take-over", "--detach", "shop").orThrow())
+          .contains("stop   container shop-db-1");
+      daemon.kill9();
+      daemon.restart();
+      assertThat(deploy("--take-over", "--wait", "shop").orThrow()).contains("needs no change");
+      assertThat(state(host)).isEqualTo("exited no");
+      assertThat(file.resolveSibling("new/pages")).isDirectory();
+      assertNotes("shop_db.1", "open close open close open close open");
+      assertThat(daemon.skep("log", "--object", "shop").orThrow())
+          .containsPattern("container shop-db-1 on \\S+ is stopped");
+
+      Files.writeString(file, PROJECT.formatted(2, SERVES, "./new/pages:/pages"));
+      host.docker().ok("rm", "shop-db-1", "shop-web-1");
+      deploy("shop").orThrow();
+      assertNotes("shop_db.1", "open close open close open close open close open");
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.skep.simulation;
+
+import static io.skep.simulation.ComposeBench.container;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.model.DeploymentId;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.deploy.Rollout;
+import io.skep.orchestrator.deploy.TakeOverSteps;
+import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A deployment stops the containers of a Compose project, and starts them on its way back. */
+final class StackTakeOverTest {
+  private static final String ANONYMOUS = "b".repeat(64);
+  private static final String FILES =
+      """
+      db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}]}
+      web: {image: 'web:1', depends_on: {db: {condition: service_started}}}
+      """;
+
+  private final ComposeBench bench = new ComposeBench();
+  private final SimulatedSwarm swarm = bench.stacks.swarm;
+  private final Set<String> running = new HashSet<>(Set.of("s-db-1", "s-web-1"));
+  private final List<String> done = new ArrayList<>();
+
+  @BeforeEach
+  void runProject() {
+    bench.takesOver = true;
+    bench
+        .on("n2")
+        .has("s_data")
+        .containers
+        .addAll(
+            List.of(
+                container("s", "db", "running always", "s_data:/d"),
+                container("s", "web", "running no", ANONYMOUS + ":/cache")));
+  }
+
+  /** Plays the node; unless it is heard, the leader does not learn what it has done. */
+  private void obey(DeploymentId id, boolean isHeard) {
+    TakeOverSteps steps =
+        new TakeOverSteps(Rollout.of(swarm.view(), id, swarm.clock().instant(), Limits.DEFAULT));
+    for (TakeOverSteps.Call call : steps.calls()) {
+      String name = call.container().name();
+      if (call.stop() && running.remove(name)) {
+        done.add("stop " + name);
+      }
+      if (call.start() && running.add(name)) {
+        done.add("start " + name + " " + call.restart());
+      }
+      if (isHeard) {
+        var _ = swarm.users().deployment(id, steps.ended(call.container(), ""), swarm.user());
+      }
+    }
+    if (!running.isEmpty()) {
+      assertThat(swarm.view().tasks().values())
+          .as("tasks beside the project")
+          .noneMatch(it -> it.value().state() == TaskState.RUNNING);
+    }
+  }
+
+  private Deployment end(DeploymentId id) {
+    return bench.stacks.end(id, () -> obey(id, true));
+  }
+
+  @Test
+  void withoutTheFlagThePlanNamesItAndTheContainers() {
+    bench.takesOver = false;
+    assertThat(bench.plan(FILES).problems())
+        .singleElement()
+        .asString()
+        .contains("s-db-1, s-web-1 on n2", "--take-over");
+  }
+
+  @Test
+  void aStoppedProjectStillHasItsAnonymousVolumes() {
+    bench.takesOver = false;
+    bench
+        .on("n2")
+        .containers
+        .replaceAll(it -> container("s", it.service(), "exited no", ANONYMOUS + ":/cache"));
+    assertThat(bench.plan(FILES).problems())
+        .singleElement()
+        .asString()
+        .contains("anonymous volumes", "--take-over");
+  }
+
+  @Test
+  void anonymousVolumesNeedTheRightToUseThem() {
+    bench.hidden = Set.of(Hidden.VOLUMES);
+    assertThat(bench.plan(FILES).problems()).singleElement().asString().contains("use:volume");
+  }
+
+  @Test
+  void clientsStopFirstAndAnUndoStartsThemLast() {
+    assertThat(bench.stacks.forecast(bench.plan(FILES)).whole()).isTrue();
+    DeploymentId id = bench.stacks.start(bench.plan(FILES));
+    swarm.run(Duration.ofSeconds(2));
+    obey(id, false);
+    swarm.killLeader();
+    assertThat(end(id).state()).isEqualTo(DeploymentState.SUCCEEDED);
+    assertThat(bench.hostsOf("db")).containsExactly("n2");
+    assertThat(bench.hostsOf("web")).containsExactly("n2");
+    assertThat(bench.stacks.service("web").spec().label(AnonymousVolumes.LABEL))
+        .contains("1:/cache=" + ANONYMOUS);
+
+    assertThat(end(bench.stacks.start(bench.stacks.undo(id))).state())
+        .isEqualTo(DeploymentState.SUCCEEDED);
+    assertThat(done)
+        .containsExactly("stop s-web-1", "stop s-db-1", "start s-db-1 always", "start s-web-1 no");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
+  void afterACancelAtAnyMomentTheProjectRunsAgain(int seconds) {
+    DeploymentId id = bench.stacks.start(bench.plan(FILES));
+    for (int i = 1; i <= seconds; i++) {
+      swarm.run(Duration.ofSeconds(1));
+      obey(id, i < seconds);
+    }
+    bench.stacks.cancel(id, true);
+    assertThat(end(id).state()).isEqualTo(DeploymentState.ROLLED_BACK);
+    assertThat(running).containsExactlyInAnyOrder("s-db-1", "s-web-1");
+    assertThat(swarm.view().services()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatNeverAnswersFailsItWithoutStartingAnything() {
+    Deployment ended = bench.stacks.end(bench.stacks.start(bench.plan(FILES)));
+    assertThat(ended.state()).isEqualTo(DeploymentState.FAILED);
+    assertThat(ended.failure().reason()).contains("it is not known to have stopped");
+    assertThat(swarm.view().tasks()).isEmpty();
+  }
+}
