@@ -11,7 +11,7 @@ In this checkout (see CONTRIBUTING.md):
   package       Build the packages.
   simulate      Simulate swarms under a virtual clock, one for each seed.
   fuzz          Fuzz the parsers: 'fuzz [TARGET] [SECONDS]'; see docs/fuzzing.md.
-  compare       Run the same stacks on Skep and on Docker Swarm.
+  compare       Run the same stacks on Skep and on Docker Swarm or Compose.
   chaos, chaos-maintenance, chaos-networks
                 Inject faults into a swarm of simulated hosts.
   try-example, try-package, try-tutorial, try-upgrade

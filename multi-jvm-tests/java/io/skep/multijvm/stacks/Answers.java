@@ -63,7 +63,8 @@ final class Answers {
         .toList();
   }
 
-  private static String filled(String text, Map<String, String> values) {
+  /** Replaces the variables that have a value, and leaves others to the shell. */
+  static String filled(String text, Map<String, String> values) {
     return VARIABLE
         .matcher(text)
         .replaceAll(

@@ -23,36 +23,41 @@ import picocli.CommandLine.Option;
     name = "skep compare",
     sortOptions = false,
     description = {
-      "Runs the same stacks on Docker Swarm and on Skep, on three simulated hosts each, and compares what containers and clients see. Needs root.",
+      "Runs the same stacks on Docker Swarm and on Skep, on three simulated hosts each, and compares what containers and clients see. With --peer compose, runs Compose projects under Docker Compose and Skep, on one host each. Needs root.",
       "Exit code 1: a wrong value, or a difference that docs/compatibility.md does not list."
     })
 public final class Compare implements Callable<Integer> {
   private static final String DIST = "target/dist";
 
+  @Option(names = "--peer", description = "Compares with swarm, the default, or with compose.")
+  private Side peer = Side.SWARM;
+
   @Option(
       names = "--stacks",
       split = ",",
       paramLabel = "NAME",
-      description = "Default: all in multi-jvm-tests/stacks; with --package etcd,postgres,traefik.")
+      description =
+          "Default: all in multi-jvm-tests/stacks, or for compose in multi-jvm-tests/projects; with --package etcd,postgres,traefik.")
   private Set<String> stacks = new TreeSet<>();
 
   @Option(
       names = "--steps",
       split = ",",
       paramLabel = "STEP",
-      description = "Some of ${COMPLETION-CANDIDATES}; the first always runs. Default: all.")
-  private List<Step> steps = new ArrayList<>(List.of(Step.values()));
+      description =
+          "Some of deploy, update, daemon, engine, outage, drain, return; for compose, of deploy, repeat, update, engine, recreate, fresh, takeover, upgrade. Default: all.")
+  private List<Step> steps = new ArrayList<>();
 
   @Option(
       names = "--side",
-      description = "Checks only swarm or only skep, against the right values.")
+      description = "Checks only the peer or only skep, against the right values.")
   private @Nullable Side side;
 
   @Option(
       names = "--reuse",
       split = ",",
       paramLabel = "SIDE",
-      description = "Reads the saved observations of swarm or skep instead of running it.")
+      description = "Reads the saved observations of the peer or skep instead of running it.")
   private List<Side> reused = new ArrayList<>();
 
   @Option(
@@ -65,9 +70,9 @@ public final class Compare implements Callable<Integer> {
 
   @Option(
       names = "--out",
-      defaultValue = "target/compare",
-      description = "Keeps observations and logs. Default: ${DEFAULT-VALUE}.")
-  private Path folder;
+      description =
+          "Keeps observations and logs. Default: target/compare, or for compose target/compare-compose.")
+  private @Nullable Path out;
 
   @Option(
       names = {"-h", "--help"},
@@ -89,7 +94,8 @@ public final class Compare implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try {
-      List<ListedDifference> differences = ListedDifference.documented();
+      checkSides();
+      List<ListedDifference> differences = ListedDifference.documented(peer);
       List<Observations> sides = observe();
       Verdict verdict = Verdict.on(sides, differences);
       print(sides, verdict);
@@ -98,30 +104,58 @@ public final class Compare implements Callable<Integer> {
       System.err.println("skep compare: " + e.getMessage());
       return 2;
     } catch (ConditionTimeoutException | AssertionError e) {
-      System.out.println("FAILED: " + e.getMessage() + "\nThe logs are in " + folder);
+      System.out.println("FAILED: " + e.getMessage() + "\nThe logs are in " + folder());
       return 1;
     }
   }
 
+  private void checkSides() {
+    if (peer == Side.SKEP) {
+      throw new IllegalArgumentException("--peer: skep (expected: swarm or compose)");
+    }
+    for (Side named : Stream.concat(Stream.ofNullable(side), reused.stream()).toList()) {
+      if (named != peer && named != Side.SKEP) {
+        throw new IllegalArgumentException(
+            "side: %1$s (expected: %2$s or skep, or --peer %1$s)".formatted(named, peer));
+      }
+    }
+    if (peer == Side.COMPOSE && installed != null) {
+      throw new IllegalArgumentException("--package with --peer compose (expected: one of them)");
+    }
+  }
+
   private List<Observations> observe() throws IOException {
-    List<String> usual = installed == null ? Stack.names() : Stack.MAIN;
-    List<String> names = stacks.isEmpty() ? usual : List.copyOf(stacks);
-    List<Step> ordered =
-        Stream.concat(Stream.of(Step.DEPLOY), steps.stream()).distinct().sorted().toList();
+    List<String> names = stacks.isEmpty() ? usualNames() : List.copyOf(stacks);
+    List<Step> ordered = Step.chosen(peer, steps);
     // First all that can be refused, as a trial takes minutes.
     List<Observations> sides = new ArrayList<>();
     Map<Side, Host.Starter> trials = new EnumMap<>(Side.class);
-    for (Side each : side == null ? List.of(Side.values()) : List.of(side)) {
+    for (Side each : side == null ? List.of(peer, Side.SKEP) : List.of(side)) {
       if (reused.contains(each)) {
-        sides.add(Observations.read(folder.resolve(each + ".json")).part(names, ordered));
+        sides.add(Observations.read(folder().resolve(each + ".json")).part(names, ordered));
       } else {
         trials.put(each, hosts(each));
       }
     }
     for (var trial : trials.entrySet()) {
-      sides.add(Trial.run(trial.getKey(), trial.getValue(), names, ordered, folder));
+      sides.add(
+          peer == Side.COMPOSE
+              ? ProjectTrial.run(trial.getKey(), names, ordered, folder())
+              : Trial.run(trial.getKey(), trial.getValue(), names, ordered, folder()));
     }
     return sides;
+  }
+
+  private List<String> usualNames() {
+    if (peer == Side.COMPOSE) {
+      return Project.names();
+    }
+    return installed == null ? Stack.names() : Stack.MAIN;
+  }
+
+  private Path folder() {
+    Path usual = Path.of(peer == Side.COMPOSE ? "target/compare-compose" : "target/compare");
+    return out == null ? usual : out;
   }
 
   private Host.Starter hosts(Side of) throws IOException {
@@ -130,7 +164,7 @@ public final class Compare implements Callable<Integer> {
       throw new IllegalArgumentException("user: " + user + " (expected: root)");
     }
     return switch (of) {
-      case SWARM -> DockerHost::start;
+      case SWARM, COMPOSE -> DockerHost::start;
       case SKEP ->
           installed == null ? SkepHost::start : PackageHost.with(deb(installed), Images.CACHE);
     };
@@ -174,6 +208,6 @@ public final class Compare implements Callable<Integer> {
     System.out.println(
         verdict.failures().isEmpty()
             ? "passed"
-            : "FAILED: " + verdict.failures().size() + " findings; the logs are in " + folder);
+            : "FAILED: " + verdict.failures().size() + " findings; the logs are in " + folder());
   }
 }

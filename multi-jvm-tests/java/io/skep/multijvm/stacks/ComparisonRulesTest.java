@@ -26,7 +26,7 @@ class ComparisonRulesTest {
   private static List<String> failures(Fact swarm, Fact skep, String... listed) {
     return Verdict.on(
             List.of(seen(Side.SWARM, swarm), seen(Side.SKEP, skep)),
-            Stream.of(listed).map(ListedDifference::parse).toList())
+            Stream.of(listed).map(row -> ListedDifference.parse(Side.SWARM, row)).toList())
         .failures();
   }
 
@@ -70,9 +70,10 @@ class ComparisonRulesTest {
 
   @Test
   void everyListedDifferenceHasAReason() throws IOException {
-    assertThat(ListedDifference.documented()).isNotEmpty();
+    assertThat(ListedDifference.documented(Side.SWARM)).isNotEmpty();
+    assertThat(ListedDifference.documented(Side.COMPOSE)).isNotEmpty();
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> ListedDifference.parse("| | `a` | `b` |"));
+        .isThrownBy(() -> ListedDifference.parse(Side.SWARM, "| | `a` | `b` |"));
   }
 
   @Test
@@ -96,5 +97,34 @@ class ComparisonRulesTest {
                   .content()
                   .doesNotContainIgnoringCase("skep");
             });
+  }
+
+  @Test
+  void eachProjectHasChecksOfItsServicesAndKnowsNothingOfSkep() {
+    assertThat(Project.names())
+        .hasSizeGreaterThanOrEqualTo(8)
+        .allSatisfy(
+            name -> {
+              Project project = Project.read(name);
+              assertThat(project.checks()).anyMatch(check -> check.right() != null);
+              assertThat(project.services())
+                  .map(Service::shortName)
+                  .containsAll(project.checks().stream().map(ProjectCheck::about).toList());
+              assertThat(Project.FOLDER.resolve(name, "compose.yaml"))
+                  .content()
+                  .doesNotContainIgnoringCase("skep");
+            });
+  }
+
+  @Test
+  void aStepBringsThoseThatItBuildsOn() {
+    assertThat(Step.chosen(Side.SWARM, List.of())).isEqualTo(Step.OF_STACKS);
+    assertThat(Step.chosen(Side.COMPOSE, List.of())).isEqualTo(Step.OF_PROJECTS);
+    assertThat(Step.chosen(Side.SWARM, List.of(Step.DRAIN, Step.UPDATE)))
+        .containsExactly(Step.DEPLOY, Step.UPDATE, Step.DRAIN);
+    assertThat(Step.chosen(Side.COMPOSE, List.of(Step.TAKEOVER)))
+        .containsExactly(Step.FRESH, Step.TAKEOVER);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Step.chosen(Side.COMPOSE, List.of(Step.DRAIN)));
   }
 }

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 
 /** What containers see of their surroundings: addresses, {@code /etc/hosts}, mounts and more. */
 record InsideView(Site site, Step step) {
-  private static final Pattern PRIVATE_ADDRESS =
-      Pattern.compile("\\b(10|172|100|169|198)(\\.\\d+){3}\\b");
+  static final Pattern PRIVATE_ADDRESS = Pattern.compile("\\b(10|172|100|169|198)(\\.\\d+){3}\\b");
 
   List<Fact> of(Service service, Task task) {
     Stream<String> labels =
@@ -45,7 +44,7 @@ record InsideView(Site site, Step step) {
         .replaceAll("\\s+", " ");
   }
 
-  private static String script() {
+  static String script() {
     try {
       return Files.readString(Stack.FOLDER.resolve("inside.sh"));
     } catch (IOException e) {

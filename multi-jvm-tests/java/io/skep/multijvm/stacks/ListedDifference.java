@@ -8,32 +8,35 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A row of the table of differences in {@code docs/compatibility.md}.
+ * A row of a table of differences in {@code docs/compatibility.md}.
  *
  * @param patterns for each side, the facts that only it may have
  */
 record ListedDifference(Map<Side, List<Pattern>> patterns, String reason) {
   private static final Path DOCUMENT = Path.of("docs/compatibility.md");
-  private static final String HEAD = "| Difference and reason | Only on Swarm | Only on Skep |";
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  static List<ListedDifference> documented() throws IOException {
+  static List<ListedDifference> documented(Side peer) throws IOException {
     return Files.readAllLines(DOCUMENT).stream()
-        .dropWhile(line -> !line.equals(HEAD))
+        .dropWhile(line -> !line.equals(head(peer)))
         .skip(2)
         .takeWhile(line -> line.startsWith("|"))
-        .map(ListedDifference::parse)
+        .map(row -> parse(peer, row))
         .toList();
   }
 
-  static ListedDifference parse(String row) {
+  private static String head(Side peer) {
+    String name = peer == Side.COMPOSE ? "Compose" : "Swarm";
+    return "| Difference and reason | Only on " + name + " | Only on Skep |";
+  }
+
+  static ListedDifference parse(Side peer, String row) {
     String[] cells = row.split("\\|", -1);
     if (cells.length != 5 || cells[1].isBlank()) {
-      throw new IllegalArgumentException(DOCUMENT + ": " + row + " (expected: " + HEAD + ")");
+      throw new IllegalArgumentException(DOCUMENT + ": " + row + " (expected: " + head(peer) + ")");
     }
     return new ListedDifference(
-        Map.of(Side.SWARM, patternsIn(cells[2]), Side.SKEP, patternsIn(cells[3])),
-        cells[1].strip());
+        Map.of(peer, patternsIn(cells[2]), Side.SKEP, patternsIn(cells[3])), cells[1].strip());
   }
 
   /** A pattern may leave out the step, or the step and the service. */

@@ -5,6 +5,7 @@ import java.util.Locale;
 /** The orchestrator of a trial. */
 enum Side {
   SWARM,
+  COMPOSE,
   SKEP;
 
   @Override

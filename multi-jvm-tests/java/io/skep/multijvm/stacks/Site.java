@@ -95,25 +95,33 @@ final class Site implements AutoCloseable {
 
   /** Runs a shell script as the client outside. */
   Ran fromOutside(String script) {
+    return runIn(outside, script);
+  }
+
+  static Ran runIn(NetworkNamespace network, String script) {
     String path = "PATH=" + System.getenv("PATH");
     return Ran.of(
         LIMIT,
-        List.of("nsenter", "--net=" + outside.file(), "env", "-i", path, "sh", "-c", script));
+        List.of("nsenter", "--net=" + network.file(), "env", "-i", path, "sh", "-c", script));
   }
 
   /** Saves what the orchestrators and the containers of all hosts have logged. */
   void saveLogs(Path folder) throws IOException {
     Files.createDirectories(folder);
     for (var host : hosts.entrySet()) {
-      DockerCli engine = host.getValue().engine();
-      StringBuilder text = new StringBuilder(host.getValue().log());
-      engine
-          .run("ps", "-a", "--format", "{{.Names}}")
-          .out()
-          .lines()
-          .forEach(name -> text.append(engine.run("logs", "-t", "--tail=60", name)));
-      Files.writeString(folder.resolve(host.getKey() + ".log"), text);
+      Files.writeString(folder.resolve(host.getKey() + ".log"), logsOf(host.getValue()));
     }
+  }
+
+  static String logsOf(Host host) {
+    DockerCli engine = host.engine();
+    StringBuilder text = new StringBuilder(host.log());
+    engine
+        .run("ps", "-a", "--format", "{{.Names}}")
+        .out()
+        .lines()
+        .forEach(name -> text.append(engine.run("logs", "-t", "--tail=60", name)));
+    return text.toString();
   }
 
   @Override

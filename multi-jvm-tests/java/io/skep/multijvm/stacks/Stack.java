@@ -23,9 +23,13 @@ record Stack(String name, List<Service> services, List<Check> checks) {
 
   /** The names of all stacks. */
   static List<String> names() {
-    try (Stream<Path> folders = Files.list(FOLDER)) {
+    return foldersWith(FOLDER, "stack.yaml");
+  }
+
+  static List<String> foldersWith(Path parent, String file) {
+    try (Stream<Path> folders = Files.list(parent)) {
       return folders
-          .filter(folder -> Files.exists(folder.resolve("stack.yaml")))
+          .filter(folder -> Files.exists(folder.resolve(file)))
           .map(folder -> folder.getFileName().toString())
           .sorted()
           .toList();
@@ -39,17 +43,19 @@ record Stack(String name, List<Service> services, List<Check> checks) {
       throw new IllegalArgumentException("stack: " + name + " (expected: one of " + names() + ")");
     }
     List<Service> services =
-        yaml(name, "stack.yaml").path("services").properties().stream()
+        yaml(FOLDER.resolve(name, "stack.yaml")).path("services").properties().stream()
             .map(entry -> new Service(name, entry.getKey(), entry.getValue()))
             .toList();
     return new Stack(
-        name, services, List.of(JSON.convertValue(yaml(name, "checks.yaml"), Check[].class)));
+        name,
+        services,
+        List.of(JSON.convertValue(yaml(FOLDER.resolve(name, "checks.yaml")), Check[].class)));
   }
 
-  private static JsonNode yaml(String stack, String file) {
+  static JsonNode yaml(Path file) {
     try {
       // Jackson's own reader does not follow YAML's anchors.
-      return JSON.valueToTree(new Yaml().load(Files.readString(FOLDER.resolve(stack, file))));
+      return JSON.valueToTree(new Yaml().load(Files.readString(file)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -32,12 +32,7 @@ class StacksTest {
   @Test
   void traefikEtcdAndPostgresGiveTheRightAnswersAfterEveryStep() throws IOException {
     Observations seen =
-        Trial.run(
-            Side.SKEP,
-            SkepHost::start,
-            Stack.MAIN,
-            List.of(Step.values()),
-            Path.of("target/stacks"));
+        Trial.run(Side.SKEP, SkepHost::start, Stack.MAIN, Step.OF_STACKS, Path.of("target/stacks"));
 
     assertThat(seen.facts()).filteredOn(Fact::wrong).isEmpty();
     assertThat(seen.facts())

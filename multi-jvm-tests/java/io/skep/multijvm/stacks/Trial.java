@@ -73,6 +73,8 @@ final class Trial {
       case OUTAGE -> this::cutOff;
       case DRAIN -> () -> site.updateNode(Site.TROUBLED, "--availability=drain");
       case RETURN -> () -> site.updateNode(Site.TROUBLED, "--availability=active");
+      case REPEAT, RECREATE, FRESH, TAKEOVER, UPGRADE ->
+          throw new IllegalArgumentException(step + " is no step of stacks");
     };
   }
 

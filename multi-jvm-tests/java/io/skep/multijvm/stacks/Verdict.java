@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 record Verdict(List<String> failures, Map<String, Integer> listed, int equal, int unasked) {
 
-  /** A wrong value of Skep fails even if it is listed, or if Swarm has the same one. */
+  /** A wrong value of Skep fails even if it is listed, or if its peer has the same one. */
   static Verdict on(List<Observations> sides, List<ListedDifference> differences) {
     List<Fact> all = sides.stream().flatMap(side -> side.facts().stream()).toList();
     Set<String> unasked = subjects(all, fact -> fact.value().equals(Fact.NO_IPVS));
