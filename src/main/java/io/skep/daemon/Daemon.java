@@ -208,6 +208,7 @@ public final class Daemon implements AutoCloseable {
     started.push(sockets);
     if (options.engineIsLocal()) {
       host.serveTasksBy(sockets);
+      sockets.resume();
     }
     host.restore(); // before the API opens, or clients would see no swarm
     started.push(clients.records());
@@ -281,14 +282,17 @@ public final class Daemon implements AutoCloseable {
     NetworkRoutes.add(routes, engineProxy, host);
     new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
-    ids.addTo(routes);
+    routes.get("/containers/{id}/json", sockets.showing(ids.inspection()));
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
     attachable.addTo(routes);
     DowngradedRoutes.add(
         routes,
         engineProxy,
-        ids::translating,
-        creation -> sockets.passingOn(attachable.attaching(creation)));
+        listing -> sockets.showing(ids.translating(listing)),
+        creation ->
+            options.engineIsLocal()
+                ? sockets.passingOn(attachable.attaching(creation))
+                : attachable.attaching(creation));
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
     ClientSight sight =
         new ClientSight(
@@ -309,7 +313,13 @@ public final class Daemon implements AutoCloseable {
         new Doctor(
             options.settings().warnings(), options.dataDir(), options.engine().toString(), readers);
     new DoctorRoute(
-            doctor, health, host, host::examined, engineProxy, options.settings()::changed, sight)
+            doctor,
+            health,
+            host,
+            host::examined,
+            engineProxy,
+            options.settings()::changed,
+            sight)
         .addTo(routes);
     clients.addTo(routes, readers);
     new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);

@@ -17,6 +17,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.volume.VolumeScope;
 import io.skep.model.Principal;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
  * or an engine answers them. See {@code docs/access.md}.
  */
 public final class AccessControl implements RequestFilter {
+  /** Tells the handler that creates a container which token or certificate its creator has used. */
+  public static final String CREDENTIAL = "Skep-Credential";
+
   private static final int LARGEST_PUBLIC_BODY = 4096;
 
   private final SwarmLifecycle lifecycle;
@@ -55,6 +59,8 @@ public final class AccessControl implements RequestFilter {
       requireSmall(request);
       return;
     }
+    boolean isContainer =
+        request.peer().container() && !Identities.hasToken(request.head().headers());
     authenticate(request);
     if (rule.scope() == Scope.LOCAL
         && !(request.peer().local() && request.principal().equals(request.peer().principal()))) {
@@ -63,9 +69,12 @@ public final class AccessControl implements RequestFilter {
           403,
           "authorization denied: links are for users of the socket; open /ui at the TLS port");
     }
-    if (request.principal().isTask()
-        && (rule.scope() == Scope.LOCAL || rule.scope() == Scope.APPROVAL)) {
-      throw refuse(request, 403, "authorization denied: this is for persons, not for tasks");
+    if (isContainer && (rule.scope() == Scope.LOCAL || rule.scope() == Scope.APPROVAL)) {
+      throw refuse(
+          request,
+          403,
+          "authorization denied: this is for persons, not for "
+              + (request.principal().isTask() ? "tasks" : "containers"));
     }
     boolean trusted = identities.isTrusted(request.principal());
     if (VolumeScope.concerns(request.target())) {
@@ -132,7 +141,11 @@ public final class AccessControl implements RequestFilter {
     }
     Principal known = client.orElseThrow(() -> refuse(request, 401, log.whyUnknown(request)));
     request.actAs(known);
-    if (!known.equals(request.peer().principal())) {
+    String credential = Identities.credential(request.peer(), headers);
+    if (request.target().segments().equals(List.of("containers", "create"))) {
+      request.setHeader(CREDENTIAL, credential);
+    }
+    if (!credential.isEmpty()) {
       request.continueWhile(() -> proof.get().isPresent());
     }
   }

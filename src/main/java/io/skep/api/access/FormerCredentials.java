@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * they are read from its events, each event once. Thread-safe; may read from the disk.
  */
 final class FormerCredentials {
-  private static final String BEARER = "Bearer ";
-
   private final Map<String, CredentialIssued> issued = new HashMap<>();
   private final Map<String, Instant> revoked = new HashMap<>();
   private @Nullable ActiveSwarm source;
@@ -32,11 +30,8 @@ final class FormerCredentials {
 
   /** Returns why the proof of a client does not count; empty if this swarm never issued it. */
   Optional<String> explain(ActiveSwarm swarm, ApiPeer peer, Headers headers, Instant now) {
-    return headers
-        .value("Authorization")
-        .filter(value -> value.startsWith(BEARER + Tokens.PREFIX))
-        .map(value -> Tokens.fingerprint(value.substring(BEARER.length())))
-        .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))
+    return Optional.of(Identities.credential(peer, headers))
+        .filter(fingerprint -> !fingerprint.isEmpty())
         .flatMap(fingerprint -> explain(swarm, fingerprint, now));
   }
 

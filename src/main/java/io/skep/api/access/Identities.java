@@ -123,11 +123,7 @@ public final class Identities {
    * Returns who the client is; empty if it has no valid proof. A token counts before a certificate.
    */
   Optional<Principal> authenticate(ApiPeer peer, Headers headers) {
-    Optional<String> token =
-        headers
-            .value("Authorization")
-            .filter(value -> value.startsWith(BEARER + Tokens.PREFIX))
-            .map(value -> Tokens.fingerprint(value.substring(BEARER.length())));
+    Optional<String> token = token(headers);
     if (token.isPresent()) {
       return sessions.find(token.get()).or(() -> holder("token", token.get()));
     }
@@ -140,11 +136,35 @@ public final class Identities {
               .anyMatch(origin -> !origin.equals("https://" + headers.value("Host").orElse("")));
       return foreign ? Optional.empty() : holder("certificate", Tokens.fingerprint(certificate));
     }
+    if (!peer.credential().isEmpty()) {
+      return sessions
+          .find(peer.credential())
+          .or(() -> holder(peer.principal().kind(), peer.credential()))
+          .filter(peer.principal()::equals);
+    }
     return Optional.of(peer.principal())
         .filter(
             client ->
                 peer.local()
                     && (client.kind().equals("user") || client.isTask() || isTrusted(client)));
+  }
+
+  /** Returns the fingerprint of the proof that {@link #authenticate} goes by; empty for none. */
+  static String credential(ApiPeer peer, Headers headers) {
+    return token(headers)
+        .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))
+        .orElse(peer.credential());
+  }
+
+  static boolean hasToken(Headers headers) {
+    return token(headers).isPresent();
+  }
+
+  private static Optional<String> token(Headers headers) {
+    return headers
+        .value("Authorization")
+        .filter(value -> value.startsWith(BEARER + Tokens.PREFIX))
+        .map(value -> Tokens.fingerprint(value.substring(BEARER.length())));
   }
 
   private Optional<Principal> holder(String type, String fingerprint) {

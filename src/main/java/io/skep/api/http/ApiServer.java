@@ -160,8 +160,11 @@ public final class ApiServer implements AutoCloseable {
     run(accepted, connection);
   }
 
-  void serve(Listener.Accepted accepted) {
-    ApiPeer peer = new ApiPeer(accepted.principal(), true, null);
+  private void serve(Listener.Accepted accepted) {
+    serve(accepted, new ApiPeer(accepted.principal(), true, null));
+  }
+
+  void serve(Listener.Accepted accepted, ApiPeer peer) {
     counted(
         accepted,
         true,

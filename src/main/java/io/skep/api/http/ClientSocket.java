@@ -1,23 +1,24 @@
 package io.skep.api.http;
 
-import io.skep.model.Principal;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** A unix socket that only one client can reach, so that all its connections are that client's. */
 public final class ClientSocket implements AutoCloseable {
   private final Listener listener;
-  private final Principal client;
+  private final ApiPeer client;
 
   /** Creates the socket's file. Connections wait until {@link #serveBy} is called. */
-  public ClientSocket(Path path, Principal client) throws IOException {
+  public ClientSocket(Path path, ApiPeer client) throws IOException {
     this.listener = Listener.open(new ListenAddress.Unix(path));
     this.client = client;
   }
 
   /** Passes all connections to this server. */
   public void serveBy(ApiServer server) {
-    listener.start(accepted -> server.serve(new Listener.Accepted(accepted.duplex(), client)));
+    listener.start(
+        accepted ->
+            server.serve(new Listener.Accepted(accepted.duplex(), client.principal()), client));
   }
 
   /** Leaves the file, which the engine may be about to mount. */

@@ -7,7 +7,6 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
-import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
@@ -35,9 +34,9 @@ public final class ContainerNetworkIds {
     this.lifecycle = lifecycle;
   }
 
-  /** Adds the route for a single container. */
-  public void addTo(Router.Builder routes) {
-    routes.get("/containers/{id}/json", translating(local::answer));
+  /** Returns the handler that describes a single container. */
+  public Handler inspection() {
+    return translating(local::answer);
   }
 
   /** Wraps a handler that describes one or more containers. */

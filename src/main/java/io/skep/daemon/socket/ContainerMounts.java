@@ -50,35 +50,42 @@ final class ContainerMounts {
         .count();
   }
 
-  /** Mounts a file of the host in place of what is mounted at the target. */
-  void replace(Path source, String target, boolean readOnly)
+  /**
+   * Mounts a file of the host in place of what is mounted at the target.
+   *
+   * @return false if that is a directory, on which no file can be mounted
+   */
+  boolean replace(Path source, String target, boolean readOnly)
       throws IOException, InterruptedException {
     FutureTask<Boolean> work =
         new FutureTask<>(
             () -> {
               try (SystemCalls kernel = new SystemCalls()) {
-                replace(kernel, kernel.text(source.toString()), kernel.text(target), readOnly);
-                return true;
+                return replace(kernel, kernel.text(source.toString()), target, readOnly);
               }
             });
     // A thread of its own, as it never comes back from the container's namespace.
     Thread.ofPlatform().daemon().name("remount").start(work);
     try {
-      work.get();
+      return work.get();
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e);
     }
   }
 
-  private void replace(SystemCalls kernel, long source, long target, boolean readOnly)
+  private boolean replace(SystemCalls kernel, long source, String path, boolean readOnly)
       throws IOException {
+    long target = kernel.text(path);
     long copy = kernel.open(Call.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE | O_CLOEXEC);
     long namespace =
         kernel.open(Call.OPENAT, AT_FDCWD, kernel.text("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
     kernel.require(Call.UNSHARE, CLONE_FS);
     kernel.require(Call.SETNS, namespace, CLONE_NEWNS);
-    // From here on all paths are the container's, so its links cannot lead to the host. Nothing
-    // can be mounted on a deleted file; an interrupted attempt may have unmounted that already.
+    // From here on all paths are the container's, so its links cannot lead to the host.
+    if (kernel.attempt(Call.CHDIR, target) == 0) {
+      return false;
+    }
+    // Nothing can be mounted on a deleted file; an interrupted attempt may have unmounted that.
     kernel.attempt(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
     kernel.require(
         Call.MOVE_MOUNT, copy, kernel.text(""), AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
@@ -86,5 +93,6 @@ final class ContainerMounts {
     if (readOnly) {
       kernel.require(Call.MOUNT, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY);
     }
+    return true;
   }
 }

@@ -8,6 +8,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.model.Principal;
+import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the API at the sockets of tasks, for as long as the daemon runs. Thread-safe. */
+/** Serves the API at the sockets of containers, for as long as the daemon runs. Thread-safe. */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final @Nullable Path engine;
   private final List<Path> own;
@@ -27,6 +29,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final LocalEngine local;
   private final Remounts remounts;
   private final PassedSockets passed;
+  private final PlainContainers plain;
 
   /** Creates it for a daemon whose API will listen on these addresses. */
   public MountedSockets(List<ListenAddress> hosts, EngineProxy engine, Identities identities) {
@@ -36,6 +39,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     this.local = new LocalEngine(engine.client(), this::engineRestarted);
     this.remounts = new Remounts(local);
     this.passed = new PassedSockets(served, local);
+    this.plain = new PlainContainers(this::host, served, passed);
   }
 
   private static Optional<Path> file(ListenAddress address) {
@@ -44,16 +48,36 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
         : Optional.empty();
   }
 
-  /** Starts to answer tasks, and renews the mounts of this server's own sockets. */
-  public void serveBy(ApiServer started) {
-    server.complete(started);
-    remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
+  /**
+   * Opens the sockets of plain containers in the background. They must be there before a client can
+   * start such a container.
+   */
+  public void resume() {
     passed.resume(remounts);
   }
 
-  /** Wraps the handler that creates containers, so that tasks can pass their sockets on. */
+  /** Starts to answer containers, and renews the mounts of this server's own sockets. */
+  public void serveBy(ApiServer started) {
+    server.complete(started);
+    remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
+  }
+
+  /** Wraps the handler that creates containers, so that they get a socket of their creator. */
   public Handler passingOn(Handler creation) {
-    return request -> creation.handle(passed.passOn(request, this::host));
+    return request -> plain.create(request, creation);
+  }
+
+  /** Wraps a handler that describes containers, so that their mounts are as they were written. */
+  public Handler showing(Handler description) {
+    return request -> description.handle(request).thenApply(plain::shown);
+  }
+
+  /** The paths at which a container finds the engine instead of this daemon. */
+  public List<String> enginePaths() {
+    return Stream.concat(Stream.ofNullable(engine), Stream.of(HostSockets.USUAL))
+        .map(Path::toString)
+        .filter(path -> own.stream().noneMatch(api -> SocketPaths.same(path, api.toString())))
+        .toList();
   }
 
   /** Where a task mounts the whole directory, a new file of the engine takes its socket's place. */
@@ -82,7 +106,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
 
   @Override
   public void open(Path path, Principal task, @Nullable String role) throws IOException {
-    served.open(path, new ServedSockets.Holder(task, role));
+    served.open(path, new Holder(task, role, ""));
     local.watch();
   }
 

@@ -1,133 +1,92 @@
 package io.skep.daemon.socket;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.HostSockets;
 import io.skep.agent.MemoryFolder;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.ApiRequest;
-import io.skep.api.http.Json;
-import io.skep.daemon.socket.ServedSockets.Holder;
-import io.skep.model.Principal;
-import io.skep.model.socket.SocketPaths;
-import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the plain containers to which a task passes on Docker's socket, as CI runners do. They act
- * in that task's name and may outlive it, so they share a second socket. Their labels tell the next
- * daemon whose it is. Thread-safe.
+ * Serves the sockets of plain containers. All containers of one creator share a socket, which stays
+ * open for as long as one of them exists. Their labels tell the next daemon whose it is.
+ * Thread-safe.
  */
 final class PassedSockets {
   private static final Logger LOG = LoggerFactory.getLogger(PassedSockets.class);
-  private static final String TASK = "io.skep.passed.task";
-  private static final String ROLE = "io.skep.passed.role";
+  private static final int MOST = 1_000;
 
   private final MemoryFolder memory = MemoryFolder.find("passed");
   private final ServedSockets served;
   private final LocalEngine engine;
   private final Map<Holder, Path> opened = new HashMap<>();
 
+  /** One element for each container that is being created, which no list has yet. */
+  private final List<Holder> creating = new ArrayList<>();
+
+  /** Those to close unless the engine lists a container of theirs, or they create one meanwhile. */
+  private final Set<Holder> idle = new HashSet<>();
+
   PassedSockets(ServedSockets served, LocalEngine engine) {
     this.served = served;
     this.engine = engine;
   }
 
-  /** Returns a request to create a container, with the passed socket if a task asks for one. */
-  ApiRequest passOn(ApiRequest request, Supplier<HostSockets> host) {
-    Holder holder = served.holder(request.principal()).orElse(null);
-    if (holder == null
-        || !(request.json() instanceof ObjectNode given)
-        || given.path("Labels").path(SocketLabels.SOCKET).asText().equals("engine")) {
-      return request;
-    }
-    // A task that inspects itself finds the real source of its mount.
-    Set<Path> own = served.pathsOf(holder.task());
-    Predicate<String> isSocket =
-        source ->
-            host.get().isDockers(source)
-                || own.stream().anyMatch(path -> SocketPaths.same(source, path.toString()));
-    ObjectNode container = given.deepCopy();
-    replaceSources(container.path("HostConfig"), isSocket, () -> open(holder).toString());
-    if (container.equals(given)) {
-      return request;
-    }
-    ObjectNode labels =
-        container.get("Labels") instanceof ObjectNode some ? some : container.putObject("Labels");
-    labels.put(TASK, holder.task().name()).remove(ROLE);
-    if (holder.role() != null) {
-      labels.put(ROLE, holder.role());
-    }
-    return request.withBody(Json.line(container));
+  /** Keeps the holder's socket open while a container is created with it. */
+  <T> CompletionStage<T> lend(Holder holder, Function<Path, CompletionStage<T>> creation) {
+    return CompletableFuture.completedFuture(begin(holder))
+        .thenCompose(creation)
+        .whenComplete((created, failure) -> end(holder));
   }
 
-  private static void replaceSources(JsonNode host, Predicate<String> which, Supplier<String> by) {
-    if (host.path("Binds") instanceof ArrayNode binds) {
-      for (int index = 0; index < binds.size(); index++) {
-        String[] parts = binds.get(index).asText().split(":", 2);
-        if (parts.length == 2 && which.test(parts[0])) {
-          binds.set(index, by.get() + ":" + parts[1]);
-        }
+  private synchronized Path begin(Holder holder) {
+    if (!opened.containsKey(holder)) {
+      closeUnused();
+      if (opened.size() >= MOST) {
+        throw new ApiException(
+            429,
+            "creators of containers that mount Docker's socket: %d (expected: at most %d on a node)"
+                .formatted(opened.size() + 1, MOST));
       }
     }
-    for (JsonNode each : host.path("Mounts")) {
-      if (each instanceof ObjectNode mount
-          && mount.path("Type").asText().equals("bind")
-          && which.test(mount.path("Source").asText())) {
-        mount.put("Source", by.get());
-      }
-    }
+    Path socket = open(holder);
+    idle.remove(holder);
+    creating.add(holder);
+    return socket;
+  }
+
+  private synchronized void end(Holder holder) {
+    creating.remove(holder);
   }
 
   private synchronized Path open(Holder holder) {
     try {
-      Path socket =
+      Path folder =
           memory
-              .make(folder(holder))
-              .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"))
-              .resolve("task.sock");
+              .make(holder.folder())
+              .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"));
+      // After a reboot the engine may have made it, open to all, for a container that it starts.
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+      Path socket = folder.resolveSibling(holder.socket());
       served.open(socket, holder);
       opened.put(holder, socket);
       return socket;
     } catch (IOException | UncheckedIOException e) {
-      throw new ApiException(500, "cannot pass on the task's socket: " + e.getMessage());
+      throw new ApiException(500, "cannot give the container a socket: " + e.getMessage());
     }
-  }
-
-  /** A task's name may be longer than the path of a socket can be. */
-  private static String folder(Holder holder) {
-    String text = holder.task() + " " + holder.role();
-    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
-  }
-
-  /** Returns who passed a socket to the containers that have one. */
-  private static Set<Holder> holders(JsonNode containers) {
-    Set<Holder> holders = new HashSet<>();
-    for (JsonNode container : containers) {
-      JsonNode labels = container.path("Labels");
-      Holder holder =
-          new Holder(Principal.task(labels.path(TASK).asText()), labels.path(ROLE).textValue());
-      // Anybody who creates containers can set labels; such a mount is a privileged right.
-      if (labels.has(TASK)
-          && container.path("Mounts").findValuesAsText("Source").stream()
-              .anyMatch(source -> source.endsWith("/passed/" + folder(holder) + "/task.sock"))) {
-        holders.add(holder);
-      }
-    }
-    return holders;
   }
 
   /** Serves, in the background, the sockets that were passed on under an earlier daemon. */
@@ -135,35 +94,48 @@ final class PassedSockets {
     engine.later(
         () -> {
           Set<Path> sockets = new HashSet<>();
-          for (Holder holder : holders(engine.containers())) {
+          for (JsonNode container : engine.containers()) {
             try {
-              sockets.add(open(holder));
+              Holder.of(container).map(this::open).ifPresent(sockets::add);
             } catch (ApiException e) {
-              LOG.error("containers of {}: {}", holder.task(), e.getMessage());
+              LOG.error("container {}: {}", container.at("/Names/0").asText(), e.getMessage());
             }
           }
           remounts.start(sockets, Remounts.OnFailure.WARN);
         });
   }
 
-  /** Closes, in the background, the sockets whose task and containers are all gone. */
+  /** Closes, in the background, the sockets without a container, unless their task still runs. */
   synchronized void closeUnused() {
-    Set<Holder> ended = new HashSet<>(opened.keySet());
-    ended.removeIf(holder -> served.pathsOf(holder.task()).size() > 1);
-    if (!ended.isEmpty()) {
+    if (!opened.isEmpty()) {
       engine.later(
           () -> {
-            ended.removeAll(holders(engine.containers()));
-            ended.forEach(this::close);
+            if (findIdle()) {
+              closeIdle(engine.containers());
+            }
           });
     }
   }
 
-  private synchronized void close(Holder holder) {
-    Path socket = opened.remove(holder);
-    if (socket != null) {
-      served.close(socket);
-      memory.delete(folder(holder));
+  private synchronized boolean findIdle() {
+    idle.clear();
+    for (Holder holder : opened.keySet()) {
+      boolean runs = holder.client().isTask() && served.pathsOf(holder.client()).size() > 1;
+      if (!runs && !creating.contains(holder)) {
+        idle.add(holder);
+      }
+    }
+    return !idle.isEmpty();
+  }
+
+  private synchronized void closeIdle(JsonNode containers) {
+    for (Holder holder : idle) {
+      Path socket = opened.get(holder);
+      if (socket != null && containers.valueStream().noneMatch(holder::isMountedBy)) {
+        opened.remove(holder);
+        served.close(socket);
+        memory.delete(holder.folder());
+      }
     }
   }
 }

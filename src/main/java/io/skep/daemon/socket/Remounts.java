@@ -79,7 +79,16 @@ record Remounts(LocalEngine engine) {
       ContainerMounts inside = new ContainerMounts(id, container.at("/State/Pid").asLong());
       if (inside.liveMountsOf(socket) < mounts.size()) {
         for (JsonNode mount : mounts) {
-          inside.replace(socket, mount.path("Destination").asText(), !mount.path("RW").asBoolean());
+          String target = mount.path("Destination").asText();
+          if (!inside.replace(socket, target, !mount.path("RW").asBoolean())) {
+            // The engine has mounted an empty directory for the missing file.
+            LOG.info(
+                "container {} has started without {}; {}",
+                name,
+                socket,
+                engine.tell(id, "restart") ? "it has it now" : "it does not start again");
+            return;
+          }
         }
         LOG.info("container {} reaches the API again", name);
       }

@@ -1,6 +1,7 @@
 package io.skep.daemon.socket;
 
 import io.skep.api.access.Identities;
+import io.skep.api.http.ApiPeer;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.ClientSocket;
 import io.skep.model.Principal;
@@ -19,16 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The open sockets at which clients count as a task. Thread-safe. */
+/**
+ * The open sockets at which clients count as a task, or as the creator of their container.
+ * Thread-safe.
+ */
 final class ServedSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
-
-  /**
-   * Who is at the other end of a socket.
-   *
-   * @param role null for all rights
-   */
-  record Holder(Principal task, @Nullable String role) {}
 
   private record Served(ClientSocket socket, Holder holder) {}
 
@@ -48,9 +45,12 @@ final class ServedSockets implements AutoCloseable {
     if (served.containsKey(path)) {
       return;
     }
-    ClientSocket socket = new ClientSocket(path, holder.task());
+    ClientSocket socket =
+        new ClientSocket(path, ApiPeer.container(holder.client(), holder.credential()));
     served.put(path, new Served(socket, holder));
-    identities.admit(holder.task(), holder.role());
+    if (holder.client().isTask()) {
+      identities.admit(holder.client(), holder.role());
+    }
     var _ = server.thenAccept(socket::serveBy);
     if (holder.role() != null) {
       // The role is the limit. On the host, the directory keeps others out.
@@ -75,9 +75,9 @@ final class ServedSockets implements AutoCloseable {
     return Set.copyOf(served.keySet());
   }
 
-  synchronized Set<Path> pathsOf(Principal task) {
+  synchronized Set<Path> pathsOf(Principal client) {
     return served.entrySet().stream()
-        .filter(each -> each.getValue().holder().task().equals(task))
+        .filter(each -> each.getValue().holder().client().equals(client))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
@@ -85,7 +85,7 @@ final class ServedSockets implements AutoCloseable {
   synchronized Optional<Holder> holder(Principal client) {
     return served.values().stream()
         .map(Served::holder)
-        .filter(holder -> holder.task().equals(client))
+        .filter(holder -> holder.client().equals(client))
         .findAny();
   }
 
@@ -93,8 +93,8 @@ final class ServedSockets implements AutoCloseable {
   synchronized void close(Path path) {
     Served gone = served.remove(path);
     if (gone != null) {
-      if (holder(gone.holder().task()).isEmpty()) {
-        identities.dismiss(gone.holder().task());
+      if (holder(gone.holder().client()).isEmpty()) {
+        identities.dismiss(gone.holder().client());
       }
       gone.socket().close();
     }

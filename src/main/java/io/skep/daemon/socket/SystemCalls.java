@@ -26,6 +26,7 @@ final class SystemCalls implements AutoCloseable {
   /** The calls, with their numbers on x86-64 and on arm64. */
   enum Call {
     CLOSE(3, 57),
+    CHDIR(80, 49),
     MOUNT(165, 40),
     UMOUNT2(166, 39),
     OPENAT(257, 56),
