@@ -45,6 +45,7 @@ import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.diagnosis.doctor.CassandraChecks;
 import io.skep.diagnosis.doctor.Doctor;
+import io.skep.diagnosis.doctor.SocketChecks;
 import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.leader.Duties;
 import io.skep.model.Release;
@@ -318,6 +319,7 @@ public final class Daemon implements AutoCloseable {
             host,
             host::examined,
             engineProxy,
+            new SocketChecks(sockets.enginePaths()),
             options.settings()::changed,
             sight)
         .addTo(routes);

@@ -51,6 +51,10 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
     return rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.SERVICE));
   }
 
+  boolean seesContainers(ApiRequest request) {
+    return rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.CONTAINER));
+  }
+
   /** Returns the words of a part or check, or a substitute if they may name a hidden service. */
   String shown(ApiRequest request, String part, String words) {
     return !NAMING.contains(part) || words.equals(Health.OK) || seesAllServices(request)

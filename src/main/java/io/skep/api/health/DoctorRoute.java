@@ -12,6 +12,7 @@ import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.diagnosis.doctor.Check;
 import io.skep.diagnosis.doctor.Doctor;
+import io.skep.diagnosis.doctor.SocketChecks;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.model.Release;
@@ -19,11 +20,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,6 +41,7 @@ public record DoctorRoute(
     SwarmLifecycle lifecycle,
     Supplier<Optional<? extends ExaminedNode>> node,
     EngineProxy engine,
+    SocketChecks sockets,
     Supplier<Map<String, String>> settings,
     ClientSight sight) {
   /** How many services are named. */
@@ -62,6 +66,9 @@ public record DoctorRoute(
         checks.add(
             new Check(
                 each.check(), each.status(), sight.shown(request, each.check(), each.detail())));
+      }
+      if (sight.seesContainers(request) && Health.OK.equals(parts.get("engine"))) {
+        sockets.of(running()).ifPresent(checks::add);
       }
       checks.addAll(services(sight.troubled(request)));
       sight
@@ -91,6 +98,39 @@ public record DoctorRoute(
                         .formatted(
                             each.getKey(), each.getValue().state(), each.getValue().reason())))
         .toList();
+  }
+
+  /** Returns none if the engine does not answer, which has a check of its own. */
+  private List<SocketChecks.Container> running() {
+    try {
+      return Json.tree(
+              engine
+                  .get(ApiVersion.MAXIMUM, "/containers/json")
+                  .toCompletableFuture()
+                  .join()
+                  .body())
+          .valueStream()
+          .map(DoctorRoute::container)
+          .toList();
+    } catch (IOException | CompletionException away) {
+      return List.of();
+    }
+  }
+
+  private static SocketChecks.Container container(JsonNode listed) {
+    Map<String, String> labels = new HashMap<>();
+    listed.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+    // The other names are those of links, such as /web/db.
+    String name =
+        listed
+            .path("Names")
+            .valueStream()
+            .map(each -> each.asText().replaceFirst("^/", ""))
+            .filter(each -> !each.contains("/"))
+            .findFirst()
+            .orElse(listed.path("Id").asText());
+    return new SocketChecks.Container(
+        name, labels, listed.path("Mounts").findValuesAsText("Source"));
   }
 
   private Doctor.EngineState describe() throws IOException {

@@ -1,0 +1,46 @@
+package io.skep.diagnosis.doctor;
+
+import io.skep.model.socket.LoneEngine;
+import io.skep.model.spec.SocketLabels;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Names the running containers that reach the engine instead of the swarm.
+ *
+ * @param engine the paths at which the engine answers
+ */
+public record SocketChecks(List<String> engine) {
+  private static final int MAX_NAMES = 20;
+
+  /**
+   * A running container.
+   *
+   * @param sources those of its mounts, as the engine itself lists them
+   */
+  public record Container(String name, Map<String, String> labels, List<String> sources) {}
+
+  /** Returns a warning if there are any. */
+  public Optional<Check> of(List<Container> running) {
+    List<String> lone =
+        running.stream()
+            .filter(each -> LoneEngine.isSeenBy(each.labels(), each.sources(), engine))
+            .map(Container::name)
+            .sorted()
+            .toList();
+    if (lone.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Check.warning(
+            "socket",
+            "These containers mount the engine's own socket, and see no swarm: "
+                + String.join(", ", lone.subList(0, Math.min(lone.size(), MAX_NAMES)))
+                + (lone.size() > MAX_NAMES ? " and " + (lone.size() - MAX_NAMES) + " more" : "")
+                + ". Create them again through Skep with a mount of /var/run/docker.sock, or run"
+                + " \"skep docker-socket enable\". Give those that need only the engine the label "
+                + SocketLabels.SOCKET
+                + "=engine."));
+  }
+}
