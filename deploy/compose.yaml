@@ -5,6 +5,7 @@ services:
   skep:
     image: skep:latest
     pull_policy: never
+    labels: {io.skep.socket: engine}
     network_mode: host
     pid: host
     # For networks and mounted sockets, see skep.service; the daemon also writes to /proc/sys/net.

@@ -111,11 +111,14 @@ on 'skep backup /shared/first.age >/shared/key; grep -o "age1.*" /shared/key >/e
   systemctl enable --now skep-backup.timer; systemctl start skep-backup
   cp /var/backups/skep/*.age /shared/nightly.age; docker save skep-sample >/shared/image.tar'
 
+step "the usual socket becomes Skep's"
+on 'skep docker-socket enable; docker node ls | grep Leader'
 
 step "remove and purge"
 soon swarm 'docker service ls | grep 2/2'
 before=$(on 'docker ps -q; systemctl show -p MainPID docker')
-on 'apt-get remove -qqy skep; apt-get purge -qqy skep; [ ! -e /usr/lib/skep ]; [ ! -e /etc/skep ]'
+on 'apt-get remove -qqy skep; apt-get purge -qqy skep; [ ! -e /usr/lib/skep ]; [ ! -e /etc/skep ]
+  [ ! -L /run/docker.sock ]; ! find /etc/systemd -name "*skep*" | grep .'
 [ "$(on 'docker ps -q; systemctl show -p MainPID docker')" = "$before" ]
 power_off
 

@@ -155,13 +155,13 @@ final class SystemdUnitTest {
     }
   }
 
-  private static Path debian() {
+  static Path debian() {
     Path debian = Path.of(System.getenv().getOrDefault("SKEP_DEBIAN", "target/debian"));
     Ran.of(LIMIT, List.of("deploy/package/try-debian.sh", debian.toString())).orThrow();
     return debian;
   }
 
-  private static void install(SystemdHost host) {
+  static void install(SystemdHost host) {
     String root = host.root().toString();
     Ran.of(LIMIT, List.of("sh", "-ec", INSTALL, "install", root, System.getProperty("java.home")))
         .orThrow();

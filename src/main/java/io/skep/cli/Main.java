@@ -103,6 +103,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "More commands:",
       "  quickstart  Start a swarm of one node with a sample service.",
       "  stop        Stop the daemon that quickstart started.",
+      "  docker-socket\n              Make /run/docker.sock Skep's, or the engine's again.",
       "  daemon      Run the daemon in the foreground.",
       "  journal     Copy the events of a stopped swarm to another journal.",
       "  restore     Create a swarm from a backup or from a past moment.",

@@ -40,6 +40,7 @@ import io.skep.daemon.rehearsal.JoinWarmup;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
+import io.skep.daemon.socket.UsualSocket;
 import io.skep.daemon.swarm.CleanupConnection;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
@@ -366,6 +367,7 @@ public final class Daemon implements AutoCloseable {
           ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter());
       started.push(server);
       clients.open(server);
+      UsualSocket.serveBy(server);
       return server;
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);

@@ -5,6 +5,7 @@ import io.skep.agent.docker.DockerEngine;
 import io.skep.cli.OwnVersion;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.daemon.socket.UsualSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,12 +78,13 @@ final class DaemonCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<String> listen = hosts.isEmpty() ? List.of("unix:///run/skep/skep.sock") : hosts;
+    String found = UsualSocket.engine(engine);
     DaemonOptions options =
         new DaemonOptions(
             dataDir.toAbsolutePath(),
             listen.stream().map(host -> DaemonOptions.address("--host", host)).toList(),
-            DaemonOptions.address("--engine", engine),
-            new DockerEngine(URI.create(engine), DaemonOptions.resources(genericResources)),
+            DaemonOptions.address("--engine", found),
+            new DockerEngine(URI.create(found), DaemonOptions.resources(genericResources)),
             Settings.load(config).checked(),
             defaultAdvertiseAddress,
             Optional.ofNullable(metrics).map(DaemonOptions::metrics));

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class Commands {
   /** The commands that the launcher runs itself. */
   static final List<String> OF_LAUNCHER =
-      List.of("quickstart", "stop", "help", "make-caches", "command-line");
+      List.of("quickstart", "stop", "docker-socket", "help", "make-caches", "command-line");
 
   private static final Pattern USAGE =
       Pattern.compile("(?s)quickstart_usage\\(\\) \\{\\s*cat <<'?EOF'?\\n(.*?)\\nEOF\\n");

@@ -22,7 +22,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
   private final String name;
   private final Path folder;
   private final Process keeper;
-  private final long init;
+  private long init;
 
   private SystemdHost(String name, Path folder, Process keeper, long init) {
     this.name = name;
@@ -74,6 +74,25 @@ public final class SystemdHost implements Machine, AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Shuts the system down, boots it again, and waits until it has started its services. */
+  public void reboot(Lan lan) throws IOException {
+    run("systemctl poweroff");
+    Awaitility.await("the shutdown")
+        .atMost(LIMIT)
+        .until(() -> keeper.children().findAny().isEmpty());
+    lan.unplug(name);
+    keeper.getOutputStream().write('\n');
+    keeper.getOutputStream().flush();
+    init =
+        Awaitility.await()
+            .atMost(LIMIT)
+            .until(() -> systemd(keeper), Optional::isPresent)
+            .orElseThrow()
+            .pid();
+    lan.plug(name, init);
+    awaitEngine();
   }
 
   private static Optional<ProcessHandle> systemd(Process keeper) {

@@ -2,7 +2,10 @@ package io.skep.api.http;
 
 import io.skep.api.http.message.SocketDuplex;
 import io.skep.model.limit.Exceeded;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +48,7 @@ public final class ApiServer implements AutoCloseable {
   private final ApiService service;
   private final PassThrough engine;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Listener> adopted = new CopyOnWriteArrayList<>();
   private final ConcurrentMap<SocketDuplex, CompletableFuture<Void>> clients =
       new ConcurrentHashMap<>();
 
@@ -102,6 +106,13 @@ public final class ApiServer implements AutoCloseable {
   /** The addresses it listens on, with the ports that the system chose. */
   public List<ListenAddress> addresses() {
     return listeners.stream().map(Listener::address).toList();
+  }
+
+  /** Also serves a unix socket whose file belongs to another process, and stays as it is. */
+  public void adopt(ServerSocketChannel channel, Path path, Closeable closing) {
+    Listener listener = new Listener(channel, new ListenAddress.Unix(path), closing);
+    adopted.add(listener);
+    listener.start(this::serve);
   }
 
   /**
@@ -209,6 +220,7 @@ public final class ApiServer implements AutoCloseable {
   @Override
   public void close() {
     listeners.forEach(Listener::close);
+    adopted.forEach(Listener::stop);
     clients.keySet().forEach(SocketDuplex::shutdownInput);
     try {
       CompletableFuture.allOf(clients.values().toArray(CompletableFuture[]::new))

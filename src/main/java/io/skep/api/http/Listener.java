@@ -2,6 +2,7 @@ package io.skep.api.http;
 
 import io.skep.api.http.message.SocketDuplex;
 import io.skep.model.Principal;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -26,9 +27,16 @@ final class Listener implements AutoCloseable {
 
   private final ServerSocketChannel channel;
   private final ListenAddress address;
+  private final Closeable closing;
   private final PeerPrincipal principals = new PeerPrincipal();
 
   private Listener(ServerSocketChannel channel, ListenAddress address) {
+    this(channel, address, channel);
+  }
+
+  /** Takes a channel that is bound already, and what closes it. */
+  Listener(ServerSocketChannel channel, ListenAddress address, Closeable closing) {
+    this.closing = closing;
     this.channel = channel;
     this.address = address;
   }
@@ -114,7 +122,7 @@ final class Listener implements AutoCloseable {
   /** Stops listening, but leaves the file of a unix socket. */
   void stop() {
     try {
-      channel.close();
+      closing.close();
     } catch (IOException failed) {
       LOG.warn("closing {} failed: {}", address, failed.toString());
     }

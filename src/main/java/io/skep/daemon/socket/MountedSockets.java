@@ -34,10 +34,13 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   /** Creates it for a daemon whose API will listen on these addresses. */
   public MountedSockets(List<ListenAddress> hosts, EngineProxy engine, Identities identities) {
     this.engine = file(engine.client().address()).orElse(null);
-    this.own = hosts.stream().flatMap(host -> file(host).stream()).toList();
+    this.own =
+        Stream.concat(
+                hosts.stream().flatMap(host -> file(host).stream()), UsualSocket.paths().stream())
+            .toList();
     this.served = new ServedSockets(this.engine, identities, server);
     this.local = new LocalEngine(engine.client(), this::engineRestarted);
-    this.remounts = new Remounts(local);
+    this.remounts = new Remounts(local, this.engine);
     this.passed = new PassedSockets(served, local);
     this.plain = new PlainContainers(this::host, served, passed);
   }
@@ -54,12 +57,27 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
    */
   public void resume() {
     passed.resume(remounts);
+    followUsualPath();
+  }
+
+  /**
+   * The usual path may have changed hands, and an engine that makes its own socket starts its
+   * containers before that has been moved.
+   */
+  private void followUsualPath() {
+    Path moved = Path.of(SocketPaths.MOVED);
+    if (Files.exists(moved)) {
+      remounts.start(Set.of(HostSockets.USUAL, moved), Remounts.OnFailure.WARN);
+    }
   }
 
   /** Starts to answer containers, and renews the mounts of this server's own sockets. */
   public void serveBy(ApiServer started) {
     server.complete(started);
     remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
+    if (UsualSocket.isHanded()) {
+      local.watch();
+    }
   }
 
   /** Wraps the handler that creates containers, so that they get a socket of their creator. */
@@ -83,6 +101,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   /** Where a task mounts the whole directory, a new file of the engine takes its socket's place. */
   private void engineRestarted() {
     remount(served.paths());
+    followUsualPath();
   }
 
   @Override

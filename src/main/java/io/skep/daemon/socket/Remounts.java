@@ -3,11 +3,13 @@ package io.skep.daemon.socket;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.socket.SocketPaths;
+import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +17,10 @@ import org.slf4j.LoggerFactory;
  * Gives containers the sockets of this daemon. A bind mount holds on to the file of the daemon that
  * has ended, and no process can listen on that file again. After a reboot there is no file until
  * the daemon runs, so the engine fails to start the containers that mount it.
+ *
+ * @param engineSocket null if the engine is reached by TCP
  */
-record Remounts(LocalEngine engine) {
+record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
   private static final Logger LOG = LoggerFactory.getLogger(Remounts.class);
 
   /** What happens to a container whose mount cannot be renewed. */
@@ -51,7 +55,7 @@ record Remounts(LocalEngine engine) {
         }
         JsonNode container = engine.inspect(listed.path("Id").asText());
         if (container.at("/State/Pid").asLong() > 0) {
-          renew(container, socket, mounts, onFailure);
+          renew(container, wanted(socket, listed), mounts, onFailure);
         } else if (failedWithout(socket, container)) {
           LOG.info(
               "container {} could not start without {}; {}",
@@ -63,6 +67,15 @@ record Remounts(LocalEngine engine) {
         }
       }
     }
+  }
+
+  /** A container that has asked for the engine keeps it when the usual path becomes Skep's. */
+  private Path wanted(Path socket, JsonNode container) {
+    return engineSocket != null
+            && SocketPaths.same(socket.toString(), SocketPaths.USUAL)
+            && container.path("Labels").path(SocketLabels.SOCKET).asText().equals("engine")
+        ? engineSocket
+        : socket;
   }
 
   /** Whether the engine has tried to start it by its restart policy, and missed the socket. */

@@ -26,6 +26,8 @@ final class SystemCalls implements AutoCloseable {
   /** The calls, with their numbers on x86-64 and on arm64. */
   enum Call {
     CLOSE(3, 57),
+    DUP(32, 23),
+    DUP3(292, 24),
     CHDIR(80, 49),
     MOUNT(165, 40),
     UMOUNT2(166, 39),
