@@ -6,7 +6,9 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.proxy.EngineClient;
+import io.skep.model.OneOff;
 import io.skep.model.Principal;
+import io.skep.model.ServiceId;
 import io.skep.model.UrlText;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -95,11 +97,26 @@ public final class TaskProxy {
         throw new ApiException(
             404, "No such container: " + container.name() + ": its node is down");
       }
+      if (path.getLast().equals("wait") && hasLostItsService(container)) {
+        // As in Docker Swarm. Terraform waits no longer than the grace period, and then fails.
+        throw new ApiException(
+            404, "No such container: " + container.name() + ": its service has been removed");
+      }
       request.continueWhile(isUp);
       if (!path.getFirst().equals("skep")) {
         request.sendTo(engines.of(container.node()));
       }
     }
+  }
+
+  private boolean hasLostItsService(TaskContainer container) {
+    ServiceId service = container.task().serviceId();
+    return !OneOff.is(service)
+        && engines
+            .lifecycle()
+            .manager()
+            .flatMap(swarm -> swarm.view().current().service(service))
+            .isEmpty();
   }
 
   private ApiResponse createExec(IncomingRequest request, TaskContainer container)
