@@ -172,6 +172,11 @@ public final class NetworkRoutes {
       return ours;
     }
     OverlayDetails details = new OverlayDetails(view, found.id());
+    // Docker has objects for a network that is in use on this node, as ingress always is.
+    if (made.isPresent() || found.value().spec().ingress()) {
+      shown.withObjectProperty("Containers");
+      shown.withObjectProperty("Labels");
+    }
     made.map(MadeNetwork::tree)
         .filter(here -> here.hasNonNull("Containers"))
         .ifPresent(here -> shown.set("Containers", here.get("Containers")));

@@ -35,9 +35,12 @@ final class OverlayDetails {
     return all.tasks().stream().filter(task -> task.addresses().containsKey(network)).toList();
   }
 
-  /** The nodes that have containers in the network. */
+  /** The nodes that have containers in the network; for the routing mesh, all that are up. */
   ArrayNode peers() {
     Map<String, Peer> with = new TreeMap<>();
+    if (all.networks().stream().anyMatch(each -> each.id().equals(network) && each.ingress())) {
+      all.nodes().stream().filter(node -> !node.down()).forEach(node -> with.put(node.id(), node));
+    }
     for (TaskEndpoint task : members()) {
       Peer node = nodes.get(task.node());
       if (node != null) {
@@ -55,9 +58,18 @@ final class OverlayDetails {
     return peers;
   }
 
-  /** The services in the network, by name, with their tasks that take connections. */
+  /**
+   * The services in the network, by name, with their tasks that take connections. As in Docker,
+   * plain containers are the tasks of a service without a name.
+   */
   ObjectNode services() {
     ObjectNode services = Json.object();
+    ArrayNode plain = tasksOf("");
+    if (!plain.isEmpty()) {
+      ObjectNode shown = services.putObject("").put("VIP", "");
+      shown.putArray("Ports");
+      shown.put("LocalLBIndex", 0).set("Tasks", plain);
+    }
     for (ServiceEndpoint service : all.services()) {
       String vip = service.virtualIps().get(network);
       if (vip != null || service.aliases().containsKey(network)) {
@@ -71,13 +83,18 @@ final class OverlayDetails {
                         "Target: %d, Publish: %d"
                             .formatted(port.targetPort(), port.publishedPort())));
         shown.put("LocalLBIndex", 0);
-        ArrayNode tasks = shown.putArray("Tasks");
-        members().stream()
-            .filter(task -> task.service().equals(service.id()) && task.ready())
-            .forEach(task -> tasks.add(task(task)));
+        shown.set("Tasks", tasksOf(service.id()));
       }
     }
     return services;
+  }
+
+  private ArrayNode tasksOf(String service) {
+    ArrayNode tasks = Json.object().putArray("Tasks");
+    members().stream()
+        .filter(task -> task.service().equals(service) && task.ready())
+        .forEach(task -> tasks.add(task(task)));
+    return tasks;
   }
 
   private JsonNode task(TaskEndpoint task) {
