@@ -101,6 +101,38 @@ final class ConsoleTest {
         .contains("exec: hostname", "attach", "copy to: /tmp");
   }
 
+  /** Terraform waits for each container of a service that it has removed, but not for long. */
+  @Test
+  void nobodyWaitsForTheContainerOfARemovedServiceOnAnotherNode() {
+    service("slow --constraint node.role==worker --stop-grace-period 1m", "sleep 9999");
+    await().atMost(SOON).until(() -> docker.run("top", "slow.1").exit() == 0);
+    String id = swarm.host(2).docker().ok("ps", "-qf", "name=slow");
+    docker.ok("service", "rm", "slow");
+    assertThat(docker.run("wait", id).err()).contains("No such container");
+    swarm.host(2).docker().ok("kill", id);
+  }
+
+  @Test
+  void dashboardsReadWhatDockerSwarmWouldShow() {
+    String managers = "{{range .Swarm.RemoteManagers}}{{println .NodeID}}{{end}}";
+    assertThat(swarm.docker(2).lines("info", "-f", managers))
+        .containsExactlyInAnyOrderElementsOf(docker.lines("node", "ls", "-qf", "role=manager"));
+
+    docker.ok("network", "create", "-d", "overlay", "--attachable", "shown");
+    docker.ok("run", "-d", "--name", "plain", "--network", "shown", "busybox", "sleep", "9999");
+    String objects = "{{json .Labels}} {{len .Containers}} {{len .Peers}} ";
+    String plain = "{{range (index .Services \"\").Tasks}}{{.Name}}{{end}}";
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(docker.ok("network", "inspect", "-v", "-f", objects + plain, "shown"))
+                    .isEqualTo("{} 1 1 plain"));
+    assertThat(docker.ok("network", "inspect", "-f", objects + "{{json .Containers}}", "ingress"))
+        .isEqualTo("{} 0 3 {}");
+    docker.ok("rm", "-f", "plain");
+  }
+
   @Test
   void anotherHostGetsInByCertificateAndOtherUsersNeedARole() throws IOException {
     skep("access enable");

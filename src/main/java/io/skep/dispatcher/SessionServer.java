@@ -288,7 +288,8 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     }
     int cell = GossipCells.of(live.current(), node);
     String seed = cell == 0 ? all.gossip() : null;
-    session.tell(new Send(new Frame.Managers(all.term(), all.leader(), seed, all.managers())));
+    session.tell(
+        new Send(new Frame.Managers(all.term(), all.leader(), seed, all.managers(), all.ids())));
     if (cell != 0 && dispatcher != null) {
       session.tell(new Send(cells.told(cell)));
     }

@@ -3,6 +3,7 @@ package io.skep.protocol;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.skep.model.Immutable;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;
@@ -10,6 +11,7 @@ import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -205,13 +207,25 @@ public sealed interface Frame {
    * @param gossip the leader's gossip address, host:port, if the leader itself sends this to a node
    *     of its own cell; else null
    * @param managers the control addresses of all managers, host:port
+   * @param ids their node ids by address, only to be shown; earlier releases send none
    */
   record Managers(
-      long term, @Nullable String leader, @Nullable String gossip, List<String> managers)
+      long term,
+      @Nullable String leader,
+      @Nullable String gossip,
+      List<String> managers,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> ids)
       implements Frame {
-    /** Copies the list. */
+    /** Copies the collections. */
     public Managers {
       managers = List.copyOf(managers);
+      ids = Immutable.sortedOrEmpty(ids);
+    }
+
+    /** Managers of which only the addresses are known. */
+    public Managers(
+        long term, @Nullable String leader, @Nullable String gossip, List<String> managers) {
+      this(term, leader, gossip, managers, Map.of());
     }
   }
 

@@ -17,6 +17,7 @@ import io.skep.transport.ManagerAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -125,7 +126,11 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
         system.journal().leadership().term(),
         leader,
         system.leads() ? gossip.address().orElse(null) : null,
-        managers.stream().map(ManagerAddress::address).toList());
+        managers.stream().map(ManagerAddress::address).toList(),
+        managers.stream()
+            .collect(
+                Collectors.toMap(
+                    ManagerAddress::address, ManagerAddress::node, (first, second) -> first)));
   }
 
   @Override

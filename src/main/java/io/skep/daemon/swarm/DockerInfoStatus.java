@@ -7,6 +7,7 @@ import io.skep.node.ManagerHints;
 import io.skep.node.SwarmState;
 import io.skep.transport.ControlException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record DockerInfoStatus(
     SwarmState state,
     @Nullable SwarmManager manager,
+    Map<String, String> managerIds,
     String connectionError,
     @Nullable ControlException notAdded,
     NodeAddress address) {
@@ -32,7 +34,9 @@ record DockerInfoStatus(
   private List<LocalNodeStatus.Manager> managers() {
     return manager != null
         ? SwarmJoinService.named(manager.system().view())
-        : state.managers().stream().map(each -> new LocalNodeStatus.Manager("", each)).toList();
+        : state.managers().stream()
+            .map(each -> new LocalNodeStatus.Manager(managerIds.getOrDefault(each, ""), each))
+            .toList();
   }
 
   private String error() {

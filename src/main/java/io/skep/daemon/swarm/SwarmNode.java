@@ -232,7 +232,9 @@ public final class SwarmNode implements AutoCloseable {
   /** The status for {@code docker info}. */
   LocalNodeStatus localStatus() {
     String connection = hostCheck.refusal().orElseGet(links::trouble);
-    return new DockerInfoStatus(state(), manager, connection, roles.refusal(), address).status();
+    return new DockerInfoStatus(
+            state(), manager, links.heard().ids(), connection, roles.refusal(), address)
+        .status();
   }
 
   /**
