@@ -22,6 +22,7 @@ import io.skep.cli.deploy.DeploymentCommands;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
+import io.skep.cli.migration.MigrateCommands;
 import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
 import io.skep.cli.run.RunCommand;
@@ -93,6 +94,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DoctorCommand.class,
       BackupCommand.class,
       UpgradeCommand.class,
+      MigrateCommands.class,
       ImportSwarmCommand.class,
       NetCommand.class,
       VersionCommand.class,

@@ -32,8 +32,25 @@ public record ImportStep(
   /** A change of the target. */
   public sealed interface Work {}
 
-  /** Gives a node those of the labels whose keys it lacks. */
-  public record LabelNode(String id, Map<String, String> labels) implements Work {}
+  /**
+   * Gives a node those of the labels whose keys it lacks.
+   *
+   * @param availability null to leave it as it is
+   */
+  public record LabelNode(String id, Map<String, String> labels, @Nullable String availability)
+      implements Work {}
+
+  /** Sets a label of a service. */
+  public record LabelService(String id, String key, String value) implements Work {}
+
+  /**
+   * Replaces the ingress network.
+   *
+   * @param present the name of the one to remove; null if there is none
+   * @param spec null to create none
+   */
+  public record ReplaceIngress(@Nullable String present, @Nullable NetworkSpec spec)
+      implements Work {}
 
   /** Creates a network of the swarm. */
   public record CreateNetwork(NetworkSpec spec) implements Work {}

@@ -3,10 +3,13 @@ package io.skep.migration;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -32,12 +35,93 @@ public record Inventory(
    */
   public record Volume(VolumeSpec spec, String storage, List<String> attachedTo) {}
 
-  /** A service, and its ports with the numbers that the swarm has chosen. */
-  public record Service(ServiceSpec spec, List<PortConfig> ports) {}
+  /**
+   * A service.
+   *
+   * @param ports with the numbers that the swarm has chosen
+   * @param tasks the newest first; none in the swarm that is copied to
+   */
+  public record Service(String id, ServiceSpec spec, List<PortConfig> ports, List<Task> tasks) {
+    /** Returns how many tasks run. */
+    public long running() {
+      return tasks.stream().filter(Task::runs).count();
+    }
+
+    /**
+     * Whether it has had tasks, and the swarm starts no more, as after a command that runs once.
+     */
+    boolean hasEnded() {
+      return !tasks.isEmpty()
+          && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts()
+          && tasks.stream().noneMatch(Task::wanted)
+          && tasks.getFirst().state().matches("complete|failed");
+    }
+  }
+
+  /**
+   * A task.
+   *
+   * @param node its id; empty if the task has none
+   * @param state as the API names it
+   * @param wanted whether it should run, and has not ended
+   * @param started whether it may have written to its volumes
+   */
+  public record Task(long slot, String node, String state, boolean wanted, boolean started) {
+    boolean runs() {
+      return wanted && state.equals("running");
+    }
+  }
 
   /** A config, and its content in Base64. */
   public record Config(PayloadSpec spec, String data) {}
 
-  /** A node. */
-  public record Node(String id, String hostname, boolean down, Map<String, String> labels) {}
+  /**
+   * A node.
+   *
+   * @param manager the address of its control port; empty on a worker
+   */
+  public record Node(
+      String id,
+      String hostname,
+      boolean down,
+      Map<String, String> labels,
+      String availability,
+      String manager,
+      String system) {
+    /** Whether it is a manager. */
+    public boolean manages() {
+      return !manager.isEmpty();
+    }
+  }
+
+  /** Returns the node with this id. */
+  public Optional<Node> node(String id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  /** Returns the nodes that are not down. */
+  public List<Node> nodesUp() {
+    return nodes.stream().filter(node -> !node.down()).toList();
+  }
+
+  /** Whether a node with this host name is not down. */
+  public boolean hasHost(String hostname) {
+    return nodesUp().stream().anyMatch(node -> node.hostname().equals(hostname));
+  }
+
+  /** Counts the tasks of a service that run, are meant to go on, and are not on these hosts. */
+  public long steadyTasks(Service service, Set<String> except) {
+    return RestartPolicy.of(service.spec().taskTemplate()).isPeriodic()
+        ? 0
+        : service.tasks().stream()
+            .filter(Task::runs)
+            .filter(
+                task -> node(task.node()).filter(it -> !except.contains(it.hostname())).isPresent())
+            .count();
+  }
+
+  /** Returns the same objects with other nodes. */
+  public Inventory withNodes(List<Node> others) {
+    return new Inventory(services, networks, secrets, configs, others, networkNames, volumes);
+  }
 }

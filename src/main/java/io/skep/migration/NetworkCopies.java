@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,6 @@ final class NetworkCopies {
   }
 
   ImportStep step(String name, NetworkSpec network) {
-    if (network.ingress()) {
-      return ImportStep.idle(Action.SKIP, NETWORK, name, "Skep has its own ingress network");
-    }
     if (network.configFrom() != null) {
       // What it shows is the configuration of one node.
       return ImportStep.create(
@@ -43,11 +41,48 @@ final class NetworkCopies {
     for (IpamPool pool : pools(network)) {
       (!network.spans() || take(subnet(pool)) ? kept : lost).add(pool);
     }
+    boolean losesIpv6 = !allIpv4(lost) && allIpv4(kept);
+    NetworkSpec copy = copy(network, options(network), kept, network.ipv6() && !losesIpv6);
+    return new ImportStep(Action.CREATE, NETWORK, name, note(kept, lost), new CreateNetwork(copy));
+  }
+
+  /**
+   * Returns the step that makes the target's ingress network like the source's, if one is needed.
+   */
+  static Optional<ImportStep> ingress(Inventory source, Inventory target) {
+    Optional<NetworkSpec> wanted = ingress(source);
+    Optional<NetworkSpec> present = ingress(target);
+    String name = wanted.or(() -> present).map(NetworkSpec::name).orElse("");
+    if (wanted.map(NetworkCopies::settings).equals(present.map(NetworkCopies::settings))) {
+      return wanted.map(_ -> ImportStep.idle(Action.KEEP, NETWORK, name, "is there already"));
+    }
+    ImportStep.Work work =
+        new ImportStep.ReplaceIngress(
+            present.map(NetworkSpec::name).orElse(null), wanted.orElse(null));
+    return Optional.of(
+        wanted.isPresent()
+            ? ImportStep.create(NETWORK, name, work)
+            : new ImportStep(Action.SKIP, NETWORK, name, "Docker Swarm has none", work));
+  }
+
+  private static Optional<NetworkSpec> ingress(Inventory swarm) {
+    return swarm.networks().values().stream()
+        .filter(NetworkSpec::ingress)
+        .findFirst()
+        .map(network -> copy(network, options(network), pools(network), network.ipv6()));
+  }
+
+  private static List<?> settings(NetworkSpec ingress) {
+    return List.of(
+        String.valueOf(ingress.name()),
+        options(ingress),
+        pools(ingress).stream().map(NetworkCopies::subnet).toList());
+  }
+
+  private static Map<String, String> options(NetworkSpec network) {
     Map<String, String> options = new TreeMap<>(Immutable.sortedOrEmpty(network.options()));
     options.remove(NetworkSpec.VXLANS);
-    boolean losesIpv6 = !allIpv4(lost) && allIpv4(kept);
-    NetworkSpec copy = copy(network, options, kept, network.ipv6() && !losesIpv6);
-    return new ImportStep(Action.CREATE, NETWORK, name, note(kept, lost), new CreateNetwork(copy));
+    return options;
   }
 
   /** Such a step must come last, or the swarm could choose the subnet of a later copy. */
@@ -86,7 +121,7 @@ final class NetworkCopies {
         options,
         old.internal(),
         old.attachable(),
-        false,
+        old.ingress(),
         ipv6,
         own ? old.ipamDriver() : null,
         own ? old.ipamOptions() : null,

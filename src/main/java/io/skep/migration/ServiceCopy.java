@@ -1,14 +1,20 @@
 package io.skep.migration;
 
 import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.validation.StrictFields;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the spec of a service fit for another swarm. */
@@ -16,11 +22,18 @@ final class ServiceCopy {
   private static final Pattern NODE_ID =
       Pattern.compile("(?i)\\s*node\\.id\\s*([=!]=)\\s*(\\w+)\\s*");
 
+  private static final Pattern TEMPLATE_OF_SERVICE_ID =
+      Pattern.compile("\\{\\{-?\\s*\\.Service\\.ID\\s*-?}}");
+  private static final Pattern TEMPLATE_OF_NODE_ID =
+      Pattern.compile("\\{\\{-?\\s*\\.Node\\.ID\\s*-?}}");
+
   private ServiceCopy() {}
 
   /** Names networks and nodes instead of their ids, and keeps the ports that were chosen. */
   static ServiceSpec of(Inventory.Service service, Inventory source) {
-    ServiceSpec spec = StrictFields.shown(service.spec());
+    ServiceSpec spec =
+        StrictFields.shown(service.spec())
+            .withContainer(container -> withOldIds(container, service, source));
     TaskSpec task = spec.taskTemplate();
     EndpointSpec endpoint = spec.endpointSpec();
     return new ServiceSpec(
@@ -37,6 +50,35 @@ final class ServiceCopy {
         service.ports().isEmpty()
             ? endpoint
             : new EndpointSpec(endpoint == null ? null : endpoint.mode(), service.ports()));
+  }
+
+  /** Returns a volume or path of a copy whose name has an id that differs in another swarm. */
+  static Optional<String> renamedData(ServiceSpec copy) {
+    String changing =
+        "(?s).*\\.(Service\\.ID|Node\\.ID" + (copy.isGlobal() ? "|Task\\.Slot" : "") + ")\\b.*";
+    return Stream.ofNullable(copy.taskTemplate())
+        .flatMap(task -> LocalVolumes.andPaths(task).stream())
+        .filter(name -> name.contains("{{") && name.matches(changing))
+        .findFirst();
+  }
+
+  /** Services and nodes get new ids, so a mount that is named after one gets the old as text. */
+  private static ContainerSpec withOldIds(
+      ContainerSpec container, Inventory.Service service, Inventory source) {
+    UnaryOperator<String> fixed =
+        name -> {
+          String ofService = TEMPLATE_OF_SERVICE_ID.matcher(name).replaceAll(service.id());
+          return source.nodes().size() == 1
+              ? TEMPLATE_OF_NODE_ID.matcher(ofService).replaceAll(source.nodes().getFirst().id())
+              : ofService;
+        };
+    List<Mount> mounts = container.mounts();
+    return mounts == null
+        ? container
+        : container.withMounts(
+            mounts.stream()
+                .map(it -> it.source() == null ? it : it.withSource(fixed.apply(it.source())))
+                .toList());
   }
 
   /** Old clients have put the networks beside the template. */

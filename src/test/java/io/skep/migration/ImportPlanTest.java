@@ -114,7 +114,7 @@ final class ImportPlanTest {
 
   @Test
   void aCopyHasNamesForIdsAndThePortsThatWereChosen() throws IOException {
-    source.nodes().add(new Inventory.Node("n1", "alpha", false, Map.of()));
+    source.nodes().add(new Inventory.Node("n1", "alpha", false, Map.of(), "active", "", "linux"));
     String old =
         "{'Networks':[{'Target':'id'}],'TaskTemplate':{'Placement':{'Constraints':['node.id != n1','a==b']}}}";
     source
@@ -122,9 +122,15 @@ final class ImportPlanTest {
         .put(
             "web",
             new Inventory.Service(
-                spec(old), List.of(new PortConfig(null, null, 80, 30_001, null))));
+                "web",
+                spec(old),
+                List.of(new PortConfig(null, null, 80, 30_001, null)),
+                List.of()));
     assertThat(
-            new ImportPlan(source, target, Set.of(), Set.of(), Set.of()).steps().getLast().work())
+            new ImportPlan(source, target, Set.of(), new ImportScope.HostByHost(Set.of(), Set.of()))
+                .steps(FoundData.NOTHING)
+                .getLast()
+                .work())
         .isEqualTo(
             new CreateService(
                 spec(
@@ -136,11 +142,17 @@ final class ImportPlanTest {
   @Test
   void aNodeGetsItsLabelsOnceItHasJoined() {
     for (String name : List.of("absent", "done", "fresh")) {
-      source.nodes().add(new Inventory.Node("old-" + name, name, false, Map.of("zone", "a")));
+      source
+          .nodes()
+          .add(
+              new Inventory.Node(
+                  "old-" + name, name, false, Map.of("zone", "a"), "active", "", "linux"));
     }
-    target.nodes().add(new Inventory.Node("1", "absent", true, Map.of()));
-    target.nodes().add(new Inventory.Node("2", "done", false, Map.of("zone", "b")));
-    target.nodes().add(new Inventory.Node("3", "fresh", false, Map.of()));
+    target.nodes().add(new Inventory.Node("1", "absent", true, Map.of(), "active", "", "linux"));
+    target
+        .nodes()
+        .add(new Inventory.Node("2", "done", false, Map.of("zone", "b"), "active", "", "linux"));
+    target.nodes().add(new Inventory.Node("3", "fresh", false, Map.of(), "active", "", "linux"));
     assertThat(rows(Set.of(), Set.of()))
         .containsExactly(
             "WAIT absent: has not joined yet", "KEEP done: has all labels", "LABEL fresh: ");
@@ -181,19 +193,22 @@ final class ImportPlanTest {
         "{'TaskTemplate':{'ContainerSpec':{'Mounts':[{'Type':'cluster','Source':'group:g'}]}}}");
     ImportPlan plan =
         new ImportPlan(
-            source, target, Set.of(), Set.of("db"), detached ? Set.of("data") : Set.of());
-    assertThat(plan.steps())
+            source,
+            target,
+            Set.of(),
+            new ImportScope.HostByHost(Set.of("db"), detached ? Set.of("data") : Set.of()));
+    assertThat(plan.steps(FoundData.NOTHING))
         .map(ImportStep::action)
         .containsExactly(action, ImportStep.Action.CREATE);
-    assertThat(plan.steps().getFirst().note()).contains(note);
-    assertThat(plan.steps().getFirst().work())
+    assertThat(plan.steps(FoundData.NOTHING).getFirst().note()).contains(note);
+    assertThat(plan.steps(FoundData.NOTHING).getFirst().work())
         .isEqualTo(
             action == ImportStep.Action.WAIT
                 ? null
                 : new ImportStep.CreateVolume(spec.with(cluster.withAvailability("active"))));
 
     target.volumes().put("data", new Inventory.Volume(spec, "v2", List.of()));
-    assertThat(plan.steps())
+    assertThat(plan.steps(FoundData.NOTHING))
         .map(ImportStep::note)
         .containsExactly("has the storage v2 here, but v1 in the old swarm", "needs volume data");
   }
@@ -222,7 +237,7 @@ final class ImportPlanTest {
   }
 
   private void service(String name, String json) throws IOException {
-    source.services().put(name, new Inventory.Service(spec(json), List.of()));
+    source.services().put(name, new Inventory.Service(name, spec(json), List.of(), List.of()));
   }
 
   private static ServiceSpec spec(String json) throws IOException {
@@ -230,16 +245,16 @@ final class ImportPlanTest {
   }
 
   private List<String> rows(Set<String> supplied, Set<String> named) {
-    return new ImportPlan(source, target, supplied, named, Set.of())
-        .steps().stream()
+    return new ImportPlan(source, target, supplied, new ImportScope.HostByHost(named, Set.of()))
+        .steps(FoundData.NOTHING).stream()
             .map(step -> step.action() + " " + step.name() + ": " + step.note())
             .toList();
   }
 
   /** The planned networks, each with its subnets. */
   private List<String> networks() {
-    return new ImportPlan(source, target, Set.of(), Set.of(), Set.of())
-        .steps().stream()
+    return new ImportPlan(source, target, Set.of(), new ImportScope.HostByHost(Set.of(), Set.of()))
+        .steps(FoundData.NOTHING).stream()
             .map(step -> ((CreateNetwork) step.work()).spec())
             .map(
                 spec ->

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The logins of {@code docker login}, from Docker's configuration and its credential helpers. */
-final class RegistryLogins {
+public final class RegistryLogins {
   private static final String HUB = "https://index.docker.io/v1/";
 
   private final Shell shell;
@@ -41,14 +41,23 @@ final class RegistryLogins {
 
   /** Returns the value of {@code X-Registry-Auth} for each image whose registry has a login. */
   ObjectNode of(JsonNode model) throws IOException {
-    Map<String, List<String>> images =
+    return of(
         model
             .path("services")
             .valueStream()
             .filter(service -> service.has("image"))
-            .map(service -> service.path("image").asText())
-            .collect(
-                Collectors.groupingBy(RegistryLogins::registry, TreeMap::new, Collectors.toList()));
+            .map(service -> service.path("image").asText()));
+  }
+
+  /** The same for these images, with the logins of this command's user. */
+  public static ObjectNode of(Stream<String> images, Consumer<String> warn) throws IOException {
+    return new RegistryLogins(Shell.current(), warn).of(images);
+  }
+
+  private ObjectNode of(Stream<String> names) throws IOException {
+    Map<String, List<String>> images =
+        names.collect(
+            Collectors.groupingBy(RegistryLogins::registry, TreeMap::new, Collectors.toList()));
     ObjectNode headers = ApiClient.JSON.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
       ObjectNode login = login(registry.getKey());

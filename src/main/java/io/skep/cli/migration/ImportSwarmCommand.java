@@ -1,13 +1,20 @@
 package io.skep.cli.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
+import io.skep.migration.ImportScope;
+import io.skep.migration.Inventory;
+import io.skep.migration.SavedSwarm;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +31,7 @@ import picocli.CommandLine.Spec;
       "Copy services, networks, configs, cluster volumes and node labels from Docker Swarm,"
           + " without changing it.",
       "Without --yes, only the plan is shown. Run the command again after each host"
-          + " that you move."
+          + " that you move. To move all hosts at once, see 'skep migrate'."
     })
 public final class ImportSwarmCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
@@ -34,8 +41,16 @@ public final class ImportSwarmCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "URI",
-      description = "a manager of the Docker Swarm (default: ${DEFAULT-VALUE})")
+      description =
+          "a manager of the Docker Swarm, or a file of 'skep migrate plan' (default:"
+              + " ${DEFAULT-VALUE})")
   String from = "unix:///var/run/docker.sock";
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "the key of that file (default: ${DEFAULT-VALUE})")
+  Path key = MigrationFolder.DEFAULT.key();
 
   @Option(
       names = "--secrets",
@@ -68,15 +83,8 @@ public final class ImportSwarmCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ApiClientOptions source = new ApiClientOptions();
-    source.host = from;
-    try (ApiClient docker = source.connect();
-        ApiClient skep = options.connect()) {
-      if (docker.get("/swarm").path("ID").equals(skep.get("/swarm").path("ID"))) {
-        throw new CommandFailed(
-            "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
-      }
-      ArrayNode steps = new SwarmImport(docker, skep, secrets).run(services, detached, yes);
+    try (ApiClient skep = options.connect()) {
+      ArrayNode steps = prepare(skep).run(yes);
       options.print(
           spec,
           steps,
@@ -92,6 +100,50 @@ public final class ImportSwarmCommand implements Callable<Integer> {
             "not all was copied: mend what has failed or is missing, and run this again");
       }
       return 0;
+    }
+  }
+
+  private SwarmImport prepare(ApiClient skep) {
+    Inventory old;
+    Map<String, String> values = new TreeMap<>();
+    if (!from.contains("://") && Files.isRegularFile(Path.of(from))) {
+      SavedSwarm saved = new SavedSwarmFile(Path.of(from), key).read();
+      old = saved.inventory();
+      values.putAll(saved.secretValues());
+    } else {
+      old = readLive(skep);
+    }
+    values.putAll(SecretReader.fromFiles(secrets, old.secrets().keySet()));
+    requireKnown("--service", services, old.services().keySet());
+    requireKnown("--detached", detached, old.volumes().keySet());
+    return new SwarmImport(
+        old, values, new ImportScope.HostByHost(services, detached), skep, Map.of());
+  }
+
+  private Inventory readLive(ApiClient skep) {
+    ApiClientOptions source = new ApiClientOptions();
+    source.host = from;
+    try (ApiClient docker = source.connect()) {
+      JsonNode swarm = docker.get("/info").path("Swarm");
+      if (!swarm.path("ControlAvailable").asBoolean()) {
+        throw new CommandFailed(
+            "--from: "
+                + from
+                + " is no manager of a Docker Swarm (expected: one, or a file of 'skep migrate plan')");
+      }
+      if (docker.get("/swarm").path("ID").equals(skep.get("/swarm").path("ID"))) {
+        throw new CommandFailed(
+            "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
+      }
+      return SwarmReader.source(docker);
+    }
+  }
+
+  private static void requireKnown(String option, Set<String> given, Set<String> known) {
+    for (String name : given) {
+      if (!known.contains(name)) {
+        throw new CommandFailed(option + ": " + name + " (expected: one of " + known + ")");
+      }
     }
   }
 }

@@ -3,9 +3,12 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.migration.FoundData;
 import io.skep.migration.ImportPlan;
+import io.skep.migration.ImportScope;
 import io.skep.migration.ImportStep;
 import io.skep.migration.ImportStep.CreateConfig;
 import io.skep.migration.ImportStep.CreateNetwork;
@@ -14,45 +17,46 @@ import io.skep.migration.ImportStep.CreateService;
 import io.skep.migration.ImportStep.LabelNode;
 import io.skep.migration.Inventory;
 import io.skep.model.UrlText;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.volume.VolumeSpec;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Makes the calls for an {@link ImportPlan}.
  *
- * @param secrets a folder with the content of secrets
+ * @param secrets the values of secrets by their names, in Base64
+ * @param logins the value of {@code X-Registry-Auth} for some images
  */
-record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
-  /**
-   * Returns a row for each step of the plan.
-   *
-   * @param named the services to copy; empty for the usual ones
-   * @param detached the cluster volumes that the user knows to be attached to no node
-   * @param forReal whether to carry the steps out
-   */
-  ArrayNode run(Set<String> named, Set<String> detached, boolean forReal) {
+record SwarmImport(
+    Inventory source,
+    Map<String, String> secrets,
+    ImportScope scope,
+    ApiClient target,
+    Map<String, String> logins) {
+
+  /** Returns a row for each step of the plan, and carries the steps out if it is for real. */
+  ArrayNode run(boolean forReal) {
+    return run(_ -> forReal);
+  }
+
+  /** The same, but carries out only the chosen steps. */
+  ArrayNode run(Predicate<ImportStep> chosen) {
+    ImportPlan plan =
+        new ImportPlan(source, SwarmReader.target(target, source), secrets.keySet(), scope);
     ArrayNode rows = ApiClient.JSON.createArrayNode();
-    for (ImportStep step : plan(named, detached)) {
-      ObjectNode row =
-          rows.addObject()
-              .put("action", step.action().name().toLowerCase(Locale.ROOT))
-              .put("kind", step.kind().toString())
-              .put("name", step.name())
-              .put("note", note(step));
+    for (ImportStep step : plan.steps(find(plan.questions()))) {
+      ObjectNode row = addRow(rows, step);
       try {
-        if (forReal && step.work() != null) {
+        if (step.work() != null && chosen.test(step)) {
           carryOut(step.work());
         }
       } catch (CommandFailed e) {
@@ -62,63 +66,86 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
     return rows;
   }
 
-  private List<ImportStep> plan(Set<String> named, Set<String> detached) {
-    Inventory old = SwarmReader.inventory(source, true);
-    for (String name : named) {
-      if (!old.services().containsKey(name)) {
-        throw new CommandFailed(
-            "--service: " + name + " (expected: one of " + old.services().keySet() + ")");
-      }
-    }
-    for (String name : detached) {
-      if (!old.volumes().containsKey(name)) {
-        throw new CommandFailed(
-            "--detached: " + name + " (expected: one of " + old.volumes().keySet() + ")");
-      }
-    }
-    Set<String> supplied =
-        old.secrets().keySet().stream()
-            .filter(name -> file(name).isPresent())
-            .collect(Collectors.toSet());
-    Inventory present = SwarmReader.inventory(target, !old.volumes().isEmpty());
-    return new ImportPlan(old, present, supplied, named, detached).steps();
+  static ObjectNode addRow(ArrayNode rows, ImportStep step) {
+    return rows.addObject()
+        .put("action", step.action().name().toLowerCase(Locale.ROOT))
+        .put("kind", step.kind().toString())
+        .put("name", step.name())
+        .put(
+            "note",
+            step.work() instanceof LabelNode node
+                ? ApiClient.JSON.valueToTree(node.labels()).toString()
+                : step.note());
   }
 
-  private static String note(ImportStep step) {
-    return step.work() instanceof LabelNode node
-        ? ApiClient.JSON.valueToTree(node.labels()).toString()
-        : step.note();
+  /** Without an answer, as for a user who may not ask, the slots concerned wait. */
+  private FoundData find(List<String> sources) {
+    if (sources.isEmpty()) {
+      return FoundData.NOTHING;
+    }
+    try {
+      List<String> asked = sources.stream().limit(InventoryQuery.MOST).toList();
+      return SwarmReader.read(
+          target.post(
+              "/skep/v1/migration/find-data", ApiClient.JSON.valueToTree(Map.of("sources", asked))),
+          FoundData.class);
+    } catch (CommandFailed e) {
+      return FoundData.NOTHING;
+    }
   }
 
   private void carryOut(ImportStep.Work work) {
     switch (work) {
       case LabelNode node -> label(node);
-      case CreateNetwork network ->
-          target.post("/networks/create", SpecJson.tree(NetworkRequest.of(network.spec())));
+      case ImportStep.LabelService(String id, String key, String value) ->
+          Updates.spec(
+              target, "/services/" + id, spec -> spec.withObject("/Labels").put(key, value));
+      case CreateNetwork network -> create(network.spec());
+      case ImportStep.ReplaceIngress ingress -> {
+        Optional.ofNullable(ingress.present())
+            .ifPresent(name -> target.call(Method.DELETE, "/networks/" + UrlText.encode(name), ""));
+        Optional.ofNullable(ingress.spec()).ifPresent(this::create);
+      }
       case CreateSecret(PayloadSpec spec) when spec.hasDriver() ->
           target.post("/secrets/create", json(spec));
       case CreateSecret(PayloadSpec spec) ->
-          target.post(
-              "/secrets/create", json(spec).put("Data", content(String.valueOf(spec.name()))));
+          target.post("/secrets/create", json(spec).put("Data", secrets.get(spec.name())));
       case CreateConfig(Inventory.Config config) ->
           target.post("/configs/create", json(config.spec()).put("Data", config.data()));
       case ImportStep.CreateVolume(VolumeSpec spec) ->
           target.post("/volumes/create", SpecJson.tree(spec));
-      case CreateService(ServiceSpec spec) ->
-          target.post(
-              "/services/create",
-              SpecJson.tree(
-                  spec.withPayloadIds(
-                      (old, name) -> id("/secrets/", name), (old, name) -> id("/configs/", name))));
+      case CreateService(ServiceSpec spec) -> create(spec);
     }
   }
 
+  private void create(NetworkSpec network) {
+    target.post("/networks/create", SpecJson.tree(NetworkRequest.of(network)));
+  }
+
+  private void create(ServiceSpec service) {
+    JsonNode body =
+        SpecJson.tree(
+            service.withPayloadIds(
+                (old, name) -> id("/secrets/", name), (old, name) -> id("/configs/", name)));
+    String login = logins.get(service.image());
+    target
+        .send(
+            Method.POST,
+            "/services/create",
+            body.toString(),
+            login == null ? Map.of() : Map.of("X-Registry-Auth", login))
+        .close();
+  }
+
   private void label(LabelNode node) {
-    String path = "/nodes/" + node.id();
-    JsonNode now = target.get(path);
-    ObjectNode labels = now.withObject("/Spec/Labels");
-    node.labels().forEach((key, value) -> labels.putIfAbsent(key, labels.textNode(value)));
-    target.post(path + "/update?version=" + now.at("/Version/Index"), now.path("Spec"));
+    Updates.spec(
+        target,
+        "/nodes/" + node.id(),
+        spec -> {
+          ObjectNode labels = spec.withObject("/Labels");
+          node.labels().forEach((key, value) -> labels.putIfAbsent(key, labels.textNode(value)));
+          Optional.ofNullable(node.availability()).ifPresent(it -> spec.put("Availability", it));
+        });
   }
 
   private String id(String objects, String name) {
@@ -127,21 +154,5 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
 
   private static ObjectNode json(PayloadSpec spec) {
     return (ObjectNode) SpecJson.tree(spec);
-  }
-
-  private Optional<Path> file(String secret) {
-    return Optional.ofNullable(secrets)
-        .filter(folder -> !secret.contains("/"))
-        .map(folder -> folder.resolve(secret))
-        .filter(Files::isRegularFile);
-  }
-
-  private byte[] content(String secret) {
-    try {
-      return Files.readAllBytes(
-          file(secret).orElseThrow(() -> new CommandFailed("its file is gone")));
-    } catch (IOException e) {
-      throw new CommandFailed(e.toString());
-    }
   }
 }

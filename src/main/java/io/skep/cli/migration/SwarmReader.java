@@ -16,12 +16,17 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Reads the objects of a swarm, Docker's or Skep's. */
 final class SwarmReader {
@@ -79,16 +84,25 @@ final class SwarmReader {
         .asText(id);
   }
 
-  /**
-   * Returns what an import needs.
-   *
-   * @param withVolumes whether to list volumes, which takes another right
-   */
-  static Inventory inventory(ApiClient api, boolean withVolumes) {
+  /** Returns the swarm that is copied, without what a migration has added to it. */
+  static Inventory source(ApiClient api) {
+    Inventory all = inventory(api, true, tasks(api));
+    all.services().remove(SecretReader.SERVICE);
+    all.networks().remove(WaitingHosts.NETWORK);
+    return all;
+  }
+
+  /** Returns the swarm that is copied to. Listing volumes takes another right. */
+  static Inventory target(ApiClient api, Inventory source) {
+    return inventory(api, !source.volumes().isEmpty(), Map.of());
+  }
+
+  private static Inventory inventory(
+      ApiClient api, boolean withVolumes, Map<String, List<Inventory.Task>> tasks) {
     SwarmObjects all = objects(api);
-    List<Inventory.Node> nodes = api.get("/nodes").valueStream().map(SwarmReader::node).toList();
+    List<Inventory.Node> nodes = nodes(api);
     return new Inventory(
-        each(all.services(), SwarmReader::service),
+        each(all.services(), service -> service(service, tasks)),
         each(all.networks(), network -> read(network, NetworkRequest.class).spec()),
         each(byName(api.get("/secrets"), "/Spec/Name"), SwarmReader::payload),
         each(
@@ -117,17 +131,62 @@ final class SwarmReader {
             .toList());
   }
 
-  private static Inventory.Service service(JsonNode json) {
+  /** Returns the tasks of each service by its id, the newest first. */
+  static Map<String, List<Inventory.Task>> tasks(ApiClient api) {
+    record Dated(String service, Instant created, Inventory.Task task) {}
+    List<Dated> all = new ArrayList<>();
+    api.forEach(
+        "/tasks",
+        json -> {
+          if (!json.path("DesiredState").asText().equals("remove")) {
+            Instant created = OffsetDateTime.parse(json.path("CreatedAt").asText()).toInstant();
+            all.add(new Dated(json.path("ServiceID").asText(), created, task(json)));
+          }
+        });
+    return all.stream()
+        .sorted(Comparator.comparing(Dated::created).reversed())
+        .collect(
+            Collectors.groupingBy(
+                Dated::service, Collectors.mapping(Dated::task, Collectors.toList())));
+  }
+
+  private static Inventory.Task task(JsonNode json) {
+    String state = json.at("/Status/State").asText();
+    JsonNode container = json.at("/Status/ContainerStatus");
+    boolean ended = state.matches("complete|failed|shutdown|rejected|orphaned|remove");
+    boolean started =
+        state.matches("running|complete")
+            || container.path("PID").asLong() > 0
+            || (ended
+                && !state.equals("rejected")
+                && !container.path("ContainerID").asText().isEmpty());
+    return new Inventory.Task(
+        json.path("Slot").asLong(),
+        json.path("NodeID").asText(),
+        state,
+        !ended && !json.path("DesiredState").asText().equals("shutdown"),
+        started);
+  }
+
+  private static Inventory.Service service(JsonNode json, Map<String, List<Inventory.Task>> tasks) {
+    String id = json.path("ID").asText();
     return new Inventory.Service(
+        id,
         read(json.path("Spec"), ServiceSpec.class),
-        json.at("/Endpoint/Ports")
-            .valueStream()
-            .map(port -> read(port, PortConfig.class))
-            .toList());
+        json.at("/Endpoint/Ports").valueStream().map(port -> read(port, PortConfig.class)).toList(),
+        tasks.getOrDefault(id, List.of()));
   }
 
   private static PayloadSpec payload(JsonNode json) {
     return read(json.path("Spec"), PayloadSpec.class);
+  }
+
+  static List<Inventory.Node> nodes(ApiClient api) {
+    return api.get("/nodes")
+        .valueStream()
+        .map(SwarmReader::node)
+        .sorted(Comparator.comparing(Inventory.Node::hostname))
+        .toList();
   }
 
   private static Inventory.Node node(JsonNode json) {
@@ -135,10 +194,13 @@ final class SwarmReader {
         json.path("ID").asText(),
         json.at("/Description/Hostname").asText(),
         json.at("/Status/State").asText().equals("down"),
-        Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()));
+        Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()),
+        json.at("/Spec/Availability").asText(),
+        json.at("/ManagerStatus/Addr").asText(),
+        json.at("/Description/Platform/OS").asText("linux"));
   }
 
-  private static <T extends Record> T read(JsonNode json, Class<T> type) {
+  static <T extends Record> T read(JsonNode json, Class<T> type) {
     try {
       return SpecJson.read(json, type);
     } catch (IllegalArgumentException e) {

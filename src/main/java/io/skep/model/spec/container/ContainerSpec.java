@@ -251,6 +251,39 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
+  /** Returns the same spec with other mounts. */
+  public ContainerSpec withMounts(List<Mount> next) {
+    return new ContainerSpec(
+        image,
+        labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        init,
+        stopSignal,
+        tty,
+        openStdin,
+        readOnly,
+        next,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        secrets,
+        configs,
+        isolation,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj);
+  }
+
   /** Whether it may write to a named volume or a path of its host; sockets keep no data. */
   public boolean writesToStorage() {
     return mounts != null

@@ -1,0 +1,51 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.migration.ImportPlan;
+import io.skep.migration.Inventory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Tells what of the old swarm does not run in Skep yet. */
+record Arrival(Inventory old, ApiClient skep) {
+
+  /** Names those of the nodes whose hosts have not joined. */
+  List<String> absent(List<Inventory.Node> nodes) {
+    Inventory now = old.withNodes(SwarmReader.nodes(skep));
+    List<String> names =
+        nodes.stream().map(Inventory.Node::hostname).filter(name -> !now.hasHost(name)).toList();
+    return names.isEmpty() ? names : List.of(String.join(", ", names) + " to join");
+  }
+
+  /** Whether a node may still wait for its labels. */
+  boolean hasPausedNode() {
+    return SwarmReader.nodes(skep).stream()
+        .anyMatch(node -> node.availability().equals(ImportPlan.JOINING));
+  }
+
+  /**
+   * Names the services with fewer running tasks than they had.
+   *
+   * @param later the hosts whose tasks do not count
+   */
+  List<String> starting(Set<String> later) {
+    List<String> names = new ArrayList<>();
+    for (JsonNode service : skep.get("/services?status=true")) {
+      String name = service.at("/Spec/Name").asText();
+      Inventory.Service before = old.services().get(name);
+      long wanted = service.at("/ServiceStatus/DesiredTasks").asLong();
+      if (before != null
+          && service.at("/ServiceStatus/RunningTasks").asLong()
+              < Math.min(
+                  before.spec().isGlobal() ? Math.max(1, wanted) : wanted,
+                  old.steadyTasks(before, later))) {
+        names.add(name);
+      }
+    }
+    return names.isEmpty()
+        ? names
+        : List.of(String.join(", ", names.stream().sorted().toList()) + " to run");
+  }
+}

@@ -1,0 +1,45 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.access.ContextCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import picocli.CommandLine;
+
+/** Points this user's {@code docker} command at the swarm that the host is in. */
+record DockerContext(URI skep, Progress progress) {
+
+  /** Runs {@code skep context}. The host has moved whether or not that works. */
+  void useSkep() {
+    int exit =
+        new CommandLine(new ContextCommand())
+            .setOut(new PrintWriter(Writer.nullWriter(), false))
+            .setExecutionExceptionHandler((_, _, _) -> 1)
+            .execute("--host", skep.toString());
+    progress.say(
+        exit == 0
+            ? "docker now uses Skep; other users run 'skep context'"
+            : "warning: docker does not use Skep yet; run 'skep context'");
+  }
+
+  /** Takes that back; does nothing without a {@code docker} command. */
+  void useEngine() {
+    if (docker("inspect", "--format", "{{.Name}}").equals("skep")) {
+      docker("use", "default");
+    }
+  }
+
+  private static String docker(String... arguments) {
+    ProcessBuilder docker = new ProcessBuilder("docker", "context");
+    docker.command().addAll(List.of(arguments));
+    try {
+      Process process = docker.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.migration.Inventory;
+import io.skep.migration.ReturnPlan;
+import io.skep.migration.SavedSwarm;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Stops all tasks of Docker Swarm through a manager, and starts them again beside their data. */
+record DockerSwarm(ApiClient engine, Progress progress) {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** Keeps the swarm from starting a task on another node than that with its data. */
+  void pause() {
+    setAvailability(node -> node.availability().equals("drain") ? "drain" : "pause");
+  }
+
+  /** Has the swarm stop its tasks, each with its own signal and grace period. */
+  void stopTasks(Inventory saved) {
+    setAvailability(_ -> "drain");
+    Optional<String> left =
+        progress.await(longestStop(saved), () -> stopping(saved, saved.services().keySet()));
+    left.ifPresent(
+        tasks -> progress.say("No longer waiting for " + tasks + "; their hosts will stop them"));
+  }
+
+  private static Duration longestStop(Inventory saved) {
+    long grace =
+        saved.services().values().stream()
+            .flatMap(
+                service ->
+                    Optional.ofNullable(service.spec().taskTemplate())
+                        .map(TaskSpec::containerSpec)
+                        .map(ContainerSpec::stopGracePeriod)
+                        .stream())
+            .max(Long::compare)
+            .orElse(0L);
+    return Duration.ofNanos(grace).plusSeconds(30);
+  }
+
+  private Set<String> nodesUp() {
+    return engine
+        .get("/nodes")
+        .valueStream()
+        .filter(node -> node.at("/Status/State").asText().equals("ready"))
+        .map(node -> node.path("ID").asText())
+        .collect(Collectors.toSet());
+  }
+
+  /** Waits until the swarm has a leader, and these nodes are ready. */
+  void awaitNodes(List<Inventory.Node> nodes) {
+    progress.require(
+        Progress.NO_LIMIT,
+        () -> {
+          boolean active =
+              engine.get("/info").at("/Swarm/LocalNodeState").asText().equals("active");
+          Set<String> up = active ? nodesUp() : Set.of();
+          List<String> absent =
+              nodes.stream()
+                  .filter(node -> !up.contains(node.id()))
+                  .map(Inventory.Node::hostname)
+                  .toList();
+          return absent.isEmpty()
+              ? absent
+              : List.of(
+                  "Docker Swarm on "
+                      + String.join(", ", absent)
+                      + "; each host needs 'skep migrate back'");
+        });
+  }
+
+  /** Gives the nodes the availability that they had. */
+  void activate(Inventory saved) {
+    setAvailability(node -> saved.node(node.id()).orElse(node).availability());
+  }
+
+  /** Starts the stopped tasks again, and returns the plan by which it did. */
+  ReturnPlan restart(SavedSwarm saved) {
+    Inventory old = saved.inventory();
+    ReturnPlan plan = ReturnPlan.of(old, saved.scope(), nodesUp());
+    plan.replicas().keySet().forEach(service -> scale(old, service, 0));
+    progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));
+    activate(old);
+    if (plan.replicas().isEmpty()) {
+      return plan;
+    }
+    Progress.pause(Duration.ofSeconds(1)); // so that the other tasks spread over all nodes
+    for (ReturnPlan.Round round : plan.rounds()) {
+      pause();
+      Updates.spec(engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
+      round.replicas().forEach((service, replicas) -> scale(old, service, replicas));
+      progress.require(LIMIT, () -> unplaced(old, round));
+    }
+    activate(old);
+    // The second update makes the previous spec, to which a rollback leads, one with all replicas.
+    for (int update = 0; update < 2; update++) {
+      plan.replicas().forEach((service, replicas) -> scale(old, service, replicas));
+    }
+    return plan;
+  }
+
+  private List<String> stopping(Inventory saved, Set<String> services) {
+    Set<String> up = nodesUp();
+    Set<String> busy = new HashSet<>();
+    engine.forEach(
+        "/tasks",
+        task -> {
+          if (up.contains(task.path("NodeID").asText())
+              && task.at("/Status/State").asText().matches("starting|running")) {
+            busy.add(task.path("ServiceID").asText());
+          }
+        });
+    List<String> names = services.stream().filter(name -> busy.contains(id(saved, name))).toList();
+    return names.isEmpty() ? names : List.of(String.join(", ", names) + " to stop");
+  }
+
+  private List<String> unplaced(Inventory saved, ReturnPlan.Round round) {
+    Map<String, List<Inventory.Task>> tasks = SwarmReader.tasks(engine);
+    return round.replicas().entrySet().stream()
+        .filter(
+            each ->
+                !isPlaced(tasks.getOrDefault(id(saved, each.getKey()), List.of()), each.getValue()))
+        .map(each -> "a node for " + each.getKey() + "." + each.getValue())
+        .toList();
+  }
+
+  private static boolean isPlaced(List<Inventory.Task> tasks, long lastSlot) {
+    List<Inventory.Task> wanted = tasks.stream().filter(Inventory.Task::wanted).toList();
+    return wanted.stream().anyMatch(task -> task.slot() == lastSlot)
+        && wanted.stream().noneMatch(task -> task.node().isEmpty());
+  }
+
+  private void scale(Inventory saved, String service, long replicas) {
+    Updates.spec(
+        engine,
+        "/services/" + id(saved, service),
+        spec -> spec.withObject("/Mode/Replicated").put("Replicas", replicas));
+  }
+
+  private static String id(Inventory saved, String service) {
+    return Objects.requireNonNull(saved.services().get(service)).id();
+  }
+
+  private void setAvailability(Function<Inventory.Node, String> wanted) {
+    for (Inventory.Node node : SwarmReader.nodes(engine)) {
+      String availability = wanted.apply(node);
+      if (!availability.equals(node.availability())) {
+        Updates.spec(engine, "/nodes/" + node.id(), spec -> spec.put("Availability", availability));
+      }
+    }
+  }
+}

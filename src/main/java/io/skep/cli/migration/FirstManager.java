@@ -1,0 +1,84 @@
+package io.skep.cli.migration;
+
+import io.skep.ca.JoinToken;
+import io.skep.ca.JoinTrust;
+import io.skep.cli.client.CommandFailed;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The control port of the manager that moves first, as the other hosts see it. */
+record FirstManager(String host, int port) {
+  private static final int CONTROL_PORT = 2377;
+  private static final int PATIENCE_MILLIS = 3000;
+  private static final int LARGEST_ANSWER = 64 * 1024;
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?");
+
+  static FirstManager at(String address) {
+    try {
+      URI uri = URI.create("tcp://" + address);
+      if (uri.getHost() != null && uri.getPath().isEmpty() && uri.getPort() < 0xffff) {
+        return new FirstManager(uri.getHost(), uri.getPort() < 0 ? CONTROL_PORT : uri.getPort());
+      }
+    } catch (IllegalArgumentException expected) {
+      // The same message serves.
+    }
+    throw new CommandFailed("manager: " + address + " (expected: HOST:PORT)");
+  }
+
+  /** Whether Skep answers there for the swarm of this token. Nothing secret is sent. */
+  boolean runsSkep(JoinToken token) {
+    try (Socket plain = connect(port);
+        Socket tls =
+            JoinTrust.unverified().getSocketFactory().createSocket(plain, host, port, true)) {
+      String request = "GET /control/v1/ca HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n";
+      tls.getOutputStream().write(request.formatted(this).getBytes(StandardCharsets.US_ASCII));
+      Matcher root =
+          CERTIFICATE.matcher(
+              new String(
+                  tls.getInputStream().readNBytes(LARGEST_ANSWER), StandardCharsets.US_ASCII));
+      return root.find() && token.fits(root.group());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Fails if a firewall keeps this host from the port after the control port, which Skep's managers
+   * need and Docker Swarm's do not. Nothing listens there yet, so a refusal is the right answer.
+   */
+  void requireRaftPort() {
+    try {
+      connect(port + 1).close();
+    } catch (ConnectException expected) {
+      // The packet has arrived.
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "cannot reach %s:%d (%s). Managers need this TCP port of each other; open it first"
+              .formatted(host, port + 1, e.getMessage()));
+    }
+  }
+
+  private Socket connect(int to) throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(new InetSocketAddress(host, to), PATIENCE_MILLIS);
+      socket.setSoTimeout(PATIENCE_MILLIS);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return host + ":" + port;
+  }
+}

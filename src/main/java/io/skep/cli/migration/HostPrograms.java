@@ -1,0 +1,71 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import io.skep.cli.client.ApiClient;
+import io.skep.model.UrlText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * Lets a container run the host's own {@code sleep} and {@code cat}, so that a migration needs no
+ * registry: an empty image, and the host's programs as read-only mounts.
+ */
+record HostPrograms(ApiClient engine) {
+  /** The label of the image, and so of its containers. */
+  static final String LABEL = "io.skep.migration";
+
+  private static final String EMPTY_TAR = "\0".repeat(1024);
+
+  /** Returns the id of the image, by which Docker Swarm does not try to pull it. */
+  String image() {
+    return images()
+        .findFirst()
+        .orElseGet(
+            () ->
+                engine
+                    .call(
+                        Method.POST,
+                        "/images/create?fromSrc=-&changes="
+                            + UrlText.encode("LABEL " + LABEL + "=1"),
+                        EMPTY_TAR)
+                    .path("status")
+                    .asText());
+  }
+
+  static ArrayNode mounts() {
+    ArrayNode mounts = ApiClient.JSON.createArrayNode();
+    Stream.of("/bin", "/lib", "/lib64", "/usr")
+        .filter(path -> Files.exists(Path.of(path)))
+        .forEach(
+            path ->
+                mounts
+                    .addObject()
+                    .put("Type", "bind")
+                    .put("Source", path)
+                    .put("Target", path)
+                    .put("ReadOnly", true));
+    return mounts;
+  }
+
+  /** Removes the image and its containers, also those of a command that was interrupted. */
+  void remove() {
+    for (JsonNode container : engine.get("/containers/json?all=1&filters=" + filter())) {
+      engine.call(Method.DELETE, "/containers/" + container.path("Id").asText() + "?force=1", "");
+    }
+    images().forEach(id -> engine.call(Method.DELETE, "/images/" + id, ""));
+  }
+
+  private Stream<String> images() {
+    return engine
+        .get("/images/json?all=1&filters=" + filter())
+        .valueStream()
+        .map(image -> image.path("Id").asText());
+  }
+
+  private static String filter() {
+    return UrlText.encode("{\"label\":[\"" + LABEL + "\"]}");
+  }
+}

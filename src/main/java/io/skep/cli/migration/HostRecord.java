@@ -1,0 +1,51 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/**
+ * How far this host has come, so that an interrupted command can go on.
+ *
+ * @param file the saved swarm; empty unless this is the manager that moves first
+ * @param membership the section {@code Swarm} of the engine's info, from before the move
+ * @param attachments those of plain containers that are still to be made again
+ */
+record HostRecord(
+    Stage stage, String file, JsonNode membership, List<PlainContainers.Attachment> attachments) {
+
+  /** In the order in which a host passes them. */
+  enum Stage {
+    /** Nothing has changed yet. */
+    PLANNED,
+    /** The file has the nodes' availability, and Docker Swarm may be paused. */
+    PAUSING,
+    /** The file has the last place of each task, and the tasks may be stopped. */
+    STOPPING,
+    /** The engine may have left Docker Swarm. */
+    LEAVING,
+    /** Skep has all objects. */
+    MOVED,
+    /** The host is on its way back. */
+    RETURNING;
+
+    boolean isBefore(Stage other) {
+      return compareTo(other) < 0;
+    }
+  }
+
+  HostRecord at(Stage next) {
+    return new HostRecord(next, file, membership, attachments);
+  }
+
+  HostRecord with(List<PlainContainers.Attachment> others) {
+    return new HostRecord(stage, file, membership, others);
+  }
+
+  boolean isManager() {
+    return membership.path("ControlAvailable").asBoolean();
+  }
+
+  boolean movesFirst() {
+    return !file.isEmpty();
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.Inventory;
+import io.skep.migration.SavedSwarm;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.StartAfter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep migrate finish}. */
+@Command(
+    name = "finish",
+    description =
+        "On the manager that moved first: delete the state of Docker Swarm on all hosts, and the"
+            + " secrets in the file. There is no way back afterwards.")
+final class MigrateFinishCommand implements Callable<Integer> {
+  @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask")
+  boolean yes;
+
+  @Override
+  public Integer call() {
+    return options.run(spec, this::finish);
+  }
+
+  private void finish(MovingHost host) throws IOException {
+    Optional<HostRecord> record = host.folder().read();
+    if (host.docker().isInSwarm() || record.filter(it -> it.stage() != Stage.MOVED).isPresent()) {
+      throw new CommandFailed(
+          "this host has not moved yet; run its command of the plan to the end");
+    }
+    ApiClient skep = host.skep().api();
+    skep.get("/swarm"); // fails on a worker, and without a leader
+    Optional<SavedSwarmFile> file =
+        record.filter(HostRecord::movesFirst).map(host::file).filter(SavedSwarmFile::exists);
+    Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
+    saved.ifPresent(it -> requireAllHosts(it.inventory(), skep));
+    MigrationOptions.confirm(
+        yes, host.progress(), "This ends the way back to Docker Swarm on all hosts.");
+    saved.ifPresent(it -> removeLabels(it.inventory(), skep));
+    saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
+    host.docker().dropLinks();
+    JsonNode answer = skep.post("/skep/v1/migration/finish", ApiClient.JSON.createObjectNode());
+    host.folder().delete();
+    List<String> unfinished = new ArrayList<>();
+    answer
+        .path("unfinished")
+        .forEachEntry((name, why) -> unfinished.add(name + " (" + why.asText() + ")"));
+    options.api.print(spec, answer, _ -> {});
+    if (!unfinished.isEmpty()) {
+      throw new CommandFailed(
+          "these hosts still have Docker Swarm's state; run this again when they answer: "
+              + String.join(", ", unfinished));
+    }
+    host.progress().say("The migration is finished");
+  }
+
+  /** A host that moves later needs the file for its labels, and may have the only copy of data. */
+  private static void requireAllHosts(Inventory old, ApiClient skep) {
+    List<String> joined = SwarmReader.nodes(skep).stream().map(Inventory.Node::hostname).toList();
+    List<String> absent =
+        SwarmReader.target(skep, old).services().values().stream()
+            .flatMap(service -> DataHosts.of(service.spec()).values().stream())
+            .filter(
+                name ->
+                    !joined.contains(name)
+                        && old.nodes().stream().anyMatch(it -> it.hostname().equals(name)))
+            .distinct()
+            .toList();
+    if (!absent.isEmpty()) {
+      throw new CommandFailed(
+          "%s has data and has not moved. Move it, or change the label %s of the services that wait for it"
+              .formatted(String.join(", ", absent), DataHosts.LABEL));
+    }
+  }
+
+  /** The labels have done their work where all tasks run. Removing them restarts nothing. */
+  private static void removeLabels(Inventory old, ApiClient skep) {
+    for (JsonNode service : skep.get("/services?status=true")) {
+      List<String> added =
+          Stream.of(DataHosts.LABEL, StartAfter.LABEL)
+              .filter(service.at("/Spec/Labels")::has)
+              .toList();
+      long running = service.at("/ServiceStatus/RunningTasks").asLong();
+      if (old.services().containsKey(service.at("/Spec/Name").asText())
+          && !added.isEmpty()
+          && running > 0
+          && running >= service.at("/ServiceStatus/DesiredTasks").asLong()) {
+        Updates.spec(
+            skep,
+            "/services/" + service.path("ID").asText(),
+            it -> it.withObject("/Labels").remove(added));
+      }
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.ca.JoinToken;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.HostRecord.Stage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep migrate join}. */
+@Command(
+    name = "join",
+    description =
+        "On each other host: wait until the manager has moved, then leave Docker Swarm and join"
+            + " Skep.")
+final class MigrateJoinCommand implements Callable<Integer> {
+  @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--token",
+      required = true,
+      paramLabel = "TOKEN",
+      description = "the token for this host that the plan has shown")
+  String token = "";
+
+  @Parameters(paramLabel = "HOST:PORT", description = "the manager that has made the plan")
+  String address = "";
+
+  @Override
+  public Integer call() {
+    JoinToken parsed =
+        JoinToken.parse(token)
+            .orElseThrow(
+                () ->
+                    new CommandFailed(
+                        "--token is no join token (expected: that of the plan, SWMTKN-1-...)"));
+    FirstManager manager = FirstManager.at(address);
+    return options.run(spec, host -> join(host, manager, parsed));
+  }
+
+  private void join(MovingHost host, FirstManager manager, JoinToken parsed) throws IOException {
+    Optional<HostRecord> begun =
+        host.folder().read().filter(it -> it.stage() != Stage.PLANNED).map(MovingHost::forward);
+    if (begun.filter(HostRecord::movesFirst).isPresent()) {
+      throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
+    }
+    HostRecord record =
+        host.leaveDockerSwarm(begun.isPresent() ? begun.get() : await(host, manager, parsed));
+    host.skep().join(manager.toString(), parsed.text(), host.docker().addresses());
+    host.progress().say("This host has joined Skep");
+    host.settleIn(host.folder().write(record.at(Stage.MOVED)));
+    options.api.print(spec, ApiClient.JSON.createObjectNode().put("state", "moved"), _ -> {});
+  }
+
+  /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */
+  private static HostRecord await(MovingHost host, FirstManager manager, JoinToken token)
+      throws IOException {
+    host.skep().requireFree();
+    if (!host.docker().isInSwarm()) {
+      throw new CommandFailed(
+          "this host is not in Docker Swarm; add it to Skep with 'docker swarm join'");
+    }
+    JsonNode membership = host.docker().info();
+    host.docker().check();
+    new PlainContainers(host.engine())
+        .loneEngineWarning()
+        .forEach(line -> host.progress().say("warning: " + line));
+    if (!manager.runsSkep(token)) {
+      if (membership.path("ControlAvailable").asBoolean()) {
+        manager.requireRaftPort();
+      }
+      Thread signal = new WaitingHosts(host.engine()).signal();
+      try {
+        host.progress()
+            .require(
+                Progress.NO_LIMIT,
+                () ->
+                    manager.runsSkep(token)
+                        ? List.of()
+                        : List.of("'skep migrate start' on " + manager.host()));
+      } finally {
+        signal.interrupt();
+      }
+    }
+    return new HostRecord(Stage.PLANNED, "", membership, List.of());
+  }
+}

@@ -1,0 +1,77 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.SavedSwarm;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep migrate plan}. */
+@Command(
+    name = "plan",
+    description =
+        "On a manager of Docker Swarm: show the plan, and save the swarm in an encrypted file.")
+final class MigratePlanCommand implements Callable<Integer> {
+  @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final SwarmSurvey survey = new SwarmSurvey();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "the file to write (default: ${DEFAULT-VALUE})")
+  Path place = Path.of("docker-swarm.age");
+
+  @Override
+  public Integer call() {
+    return options.run(spec, this::plan);
+  }
+
+  private void plan(MovingHost host) throws IOException {
+    Optional<HostRecord> before = host.folder().read();
+    if (before.filter(it -> it.stage() != Stage.PLANNED).isPresent()) {
+      throw new CommandFailed(
+          "a migration is under way on this host; go on with it, or run 'skep migrate back'");
+    }
+    SavedSwarmFile file =
+        new SavedSwarmFile(place.toAbsolutePath().normalize(), host.folder().key());
+    if (file.exists()) {
+      file.read(); // Only a file of an earlier plan may be replaced.
+    }
+    Optional<SavedSwarm> earlier =
+        before
+            .filter(HostRecord::movesFirst)
+            .map(host::file)
+            .filter(SavedSwarmFile::exists)
+            .map(SavedSwarmFile::read);
+    SavedSwarm saved = survey.read(host, earlier);
+    file.write(saved);
+    host.folder()
+        .write(
+            new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info(), List.of()));
+    PlanReport report = PlanReport.of(saved, host);
+    report.json().put("file", file.file().toString()).put("key", file.key().toString());
+    options.api.print(spec, report.json(), out -> print(report, file, out));
+    report.requireAccepted();
+  }
+
+  private static void print(PlanReport report, SavedSwarmFile file, PrintWriter out) {
+    report.print(out);
+    out.println();
+    out.printf("Saved in %s. Its key is %s.%n", file.file(), file.key());
+    if (!report.isRefused()) {
+      out.println("To move, install Skep on each host and run its command there, in any order.");
+      out.println("The services run on until all hosts are ready.");
+      report.printCommands(out);
+    }
+  }
+}

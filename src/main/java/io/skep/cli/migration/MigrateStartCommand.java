@@ -1,0 +1,232 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Lifetime;
+import io.skep.cli.compose.RegistryLogins;
+import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.cli.output.Table;
+import io.skep.migration.ImportStep;
+import io.skep.migration.Inventory;
+import io.skep.migration.SavedSwarm;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep migrate start}. */
+@Command(
+    name = "start",
+    description =
+        "On the manager that has made the plan: wait for the other hosts, stop all tasks of Docker"
+            + " Swarm, and start them in Skep.")
+final class MigrateStartCommand implements Callable<Integer> {
+  /** After this time, the services start on the hosts that have joined. */
+  private static final Duration JOIN_LIMIT = Duration.ofSeconds(90);
+
+  @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final SwarmSurvey survey = new SwarmSurvey();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--without",
+      paramLabel = "HOST",
+      description = "do not wait for this host, which moves later; may be repeated")
+  Set<String> without = new TreeSet<>();
+
+  @Option(
+      names = "--with-registry-auth",
+      description = "give the services this user's registry logins; Docker Swarm's cannot be read")
+  boolean withRegistryAuth;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "how long to wait for the services to run (default: ${DEFAULT-VALUE})")
+  String timeout = "10m";
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask before the tasks stop")
+  boolean yes;
+
+  @Override
+  public Integer call() {
+    Duration limit = Lifetime.of("--timeout", timeout);
+    return options.run(spec, host -> start(host, limit));
+  }
+
+  private void start(MovingHost host, Duration limit) throws IOException {
+    HostRecord record =
+        host.folder()
+            .read()
+            .filter(HostRecord::movesFirst)
+            .map(MovingHost::forward)
+            .orElseThrow(
+                () -> new CommandFailed("this host has no plan; run 'skep migrate plan' first"));
+    SavedSwarmFile file = host.file(record);
+    SavedSwarm saved = file.read();
+    for (String name : without) {
+      if (saved.inventory().nodes().stream().noneMatch(node -> node.hostname().equals(name))) {
+        throw new CommandFailed("--without: " + name + " (expected: a host of the plan)");
+      }
+    }
+    Map<String, String> logins = logins(saved, host.progress());
+    DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
+    if (record.stage() == Stage.PLANNED) {
+      saved = prepare(host, file, saved);
+      record =
+          host.folder()
+              .write(new HostRecord(Stage.PAUSING, record.file(), host.docker().info(), List.of()));
+    }
+    if (record.stage() == Stage.PAUSING) {
+      swarm.pause();
+      saved = saved.with(SwarmReader.source(host.engine()).withNodes(saved.inventory().nodes()));
+      file.write(saved);
+      record = host.folder().write(record.at(Stage.STOPPING));
+    }
+    if (record.stage() == Stage.STOPPING) {
+      host.progress().say("Stopping the tasks of Docker Swarm");
+      swarm.stopTasks(saved.inventory());
+    }
+    record = host.leaveDockerSwarm(record);
+    ObjectNode addresses = host.docker().addresses();
+    host.skep()
+        .create(
+            saved, addresses.put("AdvertiseAddr", EngineMembership.ownAddress(record, addresses)));
+    fill(host, record, saved, logins, limit);
+  }
+
+  /** Reads the swarm again, and waits for the other hosts. The services still run. */
+  private SavedSwarm prepare(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
+      throws IOException {
+    Progress progress = host.progress();
+    host.skep().requireFree();
+    SavedSwarm saved = reread(host, file, planned);
+    host.docker().check();
+    PlanReport report = PlanReport.of(saved, host);
+    report.printFindings(progress.out());
+    report.requireAccepted();
+    MigrationOptions.confirm(
+        yes,
+        progress,
+        "All tasks stop once the hosts are ready, and start again in Skep. 'skep migrate back' leads back.");
+    if (others(saved).isEmpty()) {
+      return saved;
+    }
+    report.printCommands(progress.out());
+    new WaitingHosts(host.engine()).await(others(saved), progress);
+    saved = reread(host, file, saved); // The wait may have been long.
+    report = PlanReport.of(saved, host);
+    if (report.isRefused()) {
+      report.printFindings(progress.out());
+    }
+    report.requireAccepted();
+    return saved;
+  }
+
+  private SavedSwarm reread(MovingHost host, SavedSwarmFile file, SavedSwarm earlier)
+      throws IOException {
+    SavedSwarm saved = survey.read(host, Optional.of(earlier));
+    if (!saved.id().equals(earlier.id())) {
+      throw new CommandFailed("the plan is for another swarm; run 'skep migrate plan' again");
+    }
+    file.write(saved);
+    return saved;
+  }
+
+  private List<Inventory.Node> others(SavedSwarm saved) {
+    return saved.inventory().nodesUp().stream()
+        .filter(node -> !node.id().equals(saved.manager()) && !without.contains(node.hostname()))
+        .toList();
+  }
+
+  private Map<String, String> logins(SavedSwarm saved, Progress progress) throws IOException {
+    Map<String, String> logins = new TreeMap<>();
+    if (withRegistryAuth) {
+      RegistryLogins.of(
+              saved.inventory().services().values().stream().map(it -> it.spec().image()),
+              line -> progress.say("warning: " + line))
+          .forEachEntry((image, login) -> logins.put(image, login.asText()));
+    }
+    return logins;
+  }
+
+  /** Creates the objects in Skep, and waits for the services. */
+  private void fill(
+      MovingHost host,
+      HostRecord record,
+      SavedSwarm saved,
+      Map<String, String> logins,
+      Duration limit)
+      throws IOException {
+    Progress progress = host.progress();
+    ApiClient skep = host.skep().api();
+    SwarmImport copy =
+        new SwarmImport(saved.inventory(), saved.secretValues(), saved.scope(), skep, logins);
+    Arrival arrival = new Arrival(saved.inventory(), skep);
+    boolean creates = record.stage().isBefore(Stage.MOVED);
+    if (creates && !others(saved).isEmpty()) {
+      copy.run(step -> !(step.work() instanceof ImportStep.CreateService));
+      // Otherwise all replicas would start on this host.
+      Optional<String> _ = progress.await(JOIN_LIMIT, () -> arrival.absent(others(saved)));
+    }
+    // What the operator has removed since the move stays removed.
+    ArrayNode steps = copy.run(step -> creates || step.action() == ImportStep.Action.LABEL);
+    requireDone(steps, progress);
+    HostRecord moved = host.folder().write(record.at(Stage.MOVED));
+    if (saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
+      progress.say(
+          "The new key to unlock managers, which you must keep: "
+              + skep.get("/swarm/unlockkey").path("UnlockKey").asText());
+    }
+    progress.say("Skep has all services");
+    Optional<String> lacking =
+        progress.await(
+            limit,
+            () -> {
+              List<String> absent = arrival.absent(others(saved));
+              if (!absent.isEmpty() || arrival.hasPausedNode()) {
+                copy.run(step -> step.action() == ImportStep.Action.LABEL);
+              }
+              return absent.isEmpty() ? arrival.starting(without) : absent;
+            });
+    host.settleIn(moved);
+    ObjectNode result =
+        ApiClient.JSON.createObjectNode().put("state", lacking.isEmpty() ? "moved" : "waiting");
+    options.api.print(spec, result.set("steps", steps), _ -> {});
+    if (lacking.isPresent()) {
+      throw new CommandFailed(
+          "still waiting for %s. See 'skep why SERVICE' and run this again, or run 'skep migrate back'"
+              .formatted(lacking.get()));
+    }
+    progress.say("The swarm has moved. When you are content, run 'skep migrate finish' here.");
+  }
+
+  private static void requireDone(ArrayNode steps, Progress progress) {
+    ArrayNode failed = ApiClient.JSON.createArrayNode();
+    for (JsonNode step : steps) {
+      if (step.path("action").asText().equals("failed")) {
+        failed.add(step);
+      }
+    }
+    if (!failed.isEmpty()) {
+      Table.of(failed, "action", "kind", "name", "note").print(progress.out());
+      throw new CommandFailed(
+          "not all was created in Skep; run this again, or run 'skep migrate back'");
+    }
+  }
+}

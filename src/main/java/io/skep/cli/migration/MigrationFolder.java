@@ -1,0 +1,88 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
+import io.skep.model.json.SpecJson;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
+/**
+ * What a host keeps of a migration in the daemon's data directory. The daemon deletes {@code
+ * migration} when the migration is finished; the key stays, as the file may still have jobs.
+ */
+record MigrationFolder(Path data) {
+  static final MigrationFolder DEFAULT = new MigrationFolder(Path.of("/var/lib/skep"));
+
+  Path key() {
+    return data.resolve("migration.key");
+  }
+
+  /** Returns where the engine's swarm directory is kept. */
+  Path dockerSwarm() {
+    return folder().resolve("docker-swarm");
+  }
+
+  /** Whether the daemon has stored that it is in a swarm. */
+  boolean hasSkepSwarm() {
+    return Files.exists(data.resolve("swarm/state.json"));
+  }
+
+  private Path folder() {
+    return data.resolve("migration");
+  }
+
+  private Path recordFile() {
+    return folder().resolve("host.json");
+  }
+
+  /** Keeps other commands of a migration out until the channel is closed. */
+  FileChannel lock() throws IOException {
+    create(data);
+    FileChannel file =
+        FileChannel.open(
+            data.resolve("migration.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (file.tryLock() == null) {
+      file.close();
+      throw new CommandFailed("another 'skep migrate' runs on this host; end it first");
+    }
+    return file;
+  }
+
+  Optional<HostRecord> read() throws IOException {
+    try {
+      return Files.exists(recordFile())
+          ? Optional.of(
+              SpecJson.read(ApiClient.JSON.readTree(recordFile().toFile()), HostRecord.class))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      throw new IOException(recordFile() + " is " + e.getMessage(), e);
+    }
+  }
+
+  /** Stores the record, and returns it. */
+  HostRecord write(HostRecord host) throws IOException {
+    create(folder());
+    AtomicFile.replace(
+        recordFile(), ApiClient.JSON.writeValueAsBytes(SpecJson.tree(host)), AtomicFile.PRIVATE);
+    return host;
+  }
+
+  /** The record goes first, so that nothing can resume with half of the state. */
+  void delete() throws IOException {
+    Files.deleteIfExists(recordFile());
+    Directories.delete(folder());
+  }
+
+  private static void create(Path directory) throws IOException {
+    Files.createDirectories(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Terminal;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Objects;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** The options of all steps of a migration, and what a step runs in. */
+final class MigrationOptions {
+  @Mixin final ApiClientOptions api = new ApiClientOptions();
+
+  @Option(
+      names = "--engine",
+      paramLabel = "URI",
+      description = "the socket of this host's Docker Engine (default: ${DEFAULT-VALUE})")
+  String engine = "unix:///var/run/docker.sock";
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "the daemon's data directory (default: ${DEFAULT-VALUE})")
+  Path data = MigrationFolder.DEFAULT.data();
+
+  /** A step of a migration. */
+  interface Step {
+    void on(MovingHost host) throws IOException;
+  }
+
+  /** Runs a step while no other one runs on this host. With JSON, progress goes to stderr. */
+  int run(CommandSpec command, Step step) {
+    ApiClientOptions ofEngine = new ApiClientOptions();
+    ofEngine.host = engine;
+    MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
+    Progress progress =
+        new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
+    try (FileChannel _ = folder.lock();
+        ApiClient docker = ofEngine.connect();
+        ApiClient skep = api.connect()) {
+      Path root = Path.of(engineInfo(docker).path("DockerRootDir").asText());
+      step.on(
+          new MovingHost(
+              docker,
+              new EngineMembership(docker, root, folder.dockerSwarm(), progress),
+              new SkepMembership(skep, progress),
+              new DockerContext(api.uri(System.getenv()), progress),
+              folder,
+              progress));
+      return 0;
+    } catch (AccessDeniedException e) {
+      throw new CommandFailed("no access to " + e.getFile() + " (needs root; try it with sudo)");
+    } catch (IOException e) {
+      throw new CommandFailed(e + ". Run this command again to go on");
+    }
+  }
+
+  private JsonNode engineInfo(ApiClient docker) {
+    boolean isSkep;
+    try {
+      isSkep = SkepMembership.isSkep(docker);
+    } catch (CommandFailed e) {
+      throw new CommandFailed(
+          "--engine: " + engine + " does not answer (expected: a Docker Engine)");
+    }
+    if (isSkep) {
+      throw new CommandFailed(
+          "--engine: " + engine + " is Skep (expected: the engine's own socket)");
+    }
+    return docker.get("/info");
+  }
+
+  /** Asks on a terminal, and is false elsewhere. */
+  static boolean agrees(Progress progress, String question) {
+    if (!Terminal.isAttached()) {
+      return false;
+    }
+    progress.out().print(question + " [y/N] ");
+    progress.out().flush();
+    return String.valueOf(Objects.requireNonNull(System.console()).readLine())
+        .strip()
+        .matches("(?i)y|yes");
+  }
+
+  /** Says what is going to happen, and fails unless the operator agrees. */
+  static void confirm(boolean yes, Progress progress, String consequence) {
+    progress.say(consequence);
+    if (!yes && !agrees(progress, "Go on?")) {
+      throw new CommandFailed("nothing was changed; add --yes to go on without being asked");
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.HostRecord.Stage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** This host during a migration, and the steps that every host takes. */
+record MovingHost(
+    ApiClient engine,
+    EngineMembership docker,
+    SkepMembership skep,
+    DockerContext context,
+    MigrationFolder folder,
+    Progress progress) {
+  private static final Duration ATTACH_LIMIT = Duration.ofMinutes(2);
+
+  SavedSwarmFile file(HostRecord host) {
+    return new SavedSwarmFile(Path.of(host.file()), folder.key());
+  }
+
+  /** Fails if the host is on its way back. */
+  static HostRecord forward(HostRecord host) {
+    if (host.stage() == Stage.RETURNING) {
+      throw new CommandFailed(
+          "this host is on its way back to Docker Swarm; run 'skep migrate back' to its end first");
+    }
+    return host;
+  }
+
+  /** Notes the networks of plain containers, and leaves Docker Swarm. */
+  HostRecord leaveDockerSwarm(HostRecord before) throws IOException {
+    HostRecord host = before;
+    PlainContainers plain = new PlainContainers(engine);
+    if (host.stage().isBefore(Stage.LEAVING)) {
+      host = folder.write(host.with(plain.attachments()).at(Stage.LEAVING));
+    }
+    if (docker.isInSwarm()) {
+      plain.detachStopped(host.attachments());
+      docker.leave();
+      progress.say("This host has left Docker Swarm");
+    }
+    return host;
+  }
+
+  /** Connects plain containers to the networks of the swarm with this API. */
+  HostRecord attach(ApiClient api, HostRecord host) throws IOException {
+    if (host.attachments().isEmpty()) {
+      return host;
+    }
+    progress.require(ATTACH_LIMIT, () -> new PlainContainers(api).attach(host.attachments()));
+    return folder.write(host.with(List.of()));
+  }
+
+  /** Does what can wait until the services start. */
+  void settleIn(HostRecord host) throws IOException {
+    docker.putAway();
+    context.useSkep();
+    attach(skep.api(), host);
+    new HostPrograms(engine).remove();
+  }
+}

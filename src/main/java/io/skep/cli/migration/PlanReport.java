@@ -1,0 +1,88 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Table;
+import io.skep.migration.Inventory;
+import io.skep.migration.MigrationPlan;
+import io.skep.migration.SavedSwarm;
+import java.io.PrintWriter;
+import java.util.Objects;
+
+/** The plan of a migration as JSON, with what only this host can tell, and as text. */
+record PlanReport(ObjectNode json) {
+
+  static PlanReport of(SavedSwarm saved, MovingHost host) {
+    MigrationPlan plan = saved.plan();
+    ObjectNode json = ApiClient.JSON.createObjectNode().put("swarm", saved.id());
+    ArrayNode hosts = json.putArray("hosts");
+    for (Inventory.Node node : saved.inventory().nodes()) {
+      if (!node.down() || !saved.inventory().hasHost(node.hostname())) {
+        hosts
+            .addObject()
+            .put("host", node.hostname())
+            .put("role", node.manages() ? "manager" : "worker")
+            .put("state", node.down() ? "down" : node.availability())
+            .put("command", command(saved, node));
+      }
+    }
+    ArrayNode steps = json.putArray("steps");
+    plan.steps().forEach(step -> SwarmImport.addRow(steps, step));
+    ArrayNode warnings = json.putArray("warnings");
+    new PlainContainers(host.engine()).loneEngineWarning().forEach(warnings::add);
+    plan.warnings().forEach(warnings::add);
+    if (!saved.settings().at("/Spec/CAConfig/ExternalCAs").isEmpty()) {
+      warnings.add("The swarm gets a root CA of its own, in place of the external one");
+    }
+    ArrayNode refusals = json.putArray("refusals");
+    plan.refusals().forEach(refusals::add);
+    for (JsonNode service : host.engine().get("/services")) {
+      if (service.at("/UpdateStatus/State").asText().matches("updating|rollback_started")) {
+        refusals.add(
+            "service %s is being updated; wait until that ends, or roll it back"
+                .formatted(service.at("/Spec/Name").asText()));
+      }
+    }
+    return new PlanReport(json);
+  }
+
+  static String command(SavedSwarm saved, Inventory.Node node) {
+    JsonNode identity = Objects.requireNonNull(saved.identity());
+    return node.id().equals(saved.manager())
+        ? "skep migrate start"
+        : "skep migrate join --token %s %s"
+            .formatted(
+                identity.path(node.manages() ? "ManagerToken" : "WorkerToken").asText(),
+                saved.firstNode().manager());
+  }
+
+  void print(PrintWriter out) {
+    out.println("Plan for the swarm " + json.path("swarm").asText() + ", which keeps this ID:");
+    Table.of(json.path("steps"), "action", "kind", "name", "note").print(out);
+    printFindings(out);
+  }
+
+  void printFindings(PrintWriter out) {
+    json.path("warnings").forEach(line -> out.println("warning: " + line.asText()));
+    json.path("refusals").forEach(line -> out.println("refused: " + line.asText()));
+    out.flush();
+  }
+
+  void printCommands(PrintWriter out) {
+    Table.of(json.path("hosts"), "host", "role", "state", "command").print(out);
+  }
+
+  boolean isRefused() {
+    return !json.path("refusals").isEmpty();
+  }
+
+  void requireAccepted() {
+    if (isRefused()) {
+      throw new CommandFailed(
+          "the swarm cannot move as it is; mend what is refused, and run this again");
+    }
+  }
+}

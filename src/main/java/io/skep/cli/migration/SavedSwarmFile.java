@@ -1,0 +1,118 @@
+package io.skep.cli.migration;
+
+import com.exceptionfactory.jagged.RecipientStanzaReader;
+import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
+import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
+import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.AgeKeys;
+import io.skep.files.AtomicFile;
+import io.skep.migration.SavedSwarm;
+import io.skep.model.json.SpecJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.util.ArrayList;
+import java.util.List;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * A {@link SavedSwarm} as JSON in a file that is encrypted with age.
+ *
+ * @param key the file with its secret key, which the first write creates
+ */
+record SavedSwarmFile(Path file, Path key) {
+  private static final String VERSION_FIELD = "skepMigration";
+  private static final int VERSION = 1;
+
+  boolean exists() {
+    return Files.exists(file);
+  }
+
+  SavedSwarm read() {
+    List<String> keys = keys();
+    try (FileChannel channel = FileChannel.open(file)) {
+      List<RecipientStanzaReader> readers = new ArrayList<>();
+      for (String each : keys) {
+        readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(each));
+      }
+      InputStream plain =
+          Channels.newInputStream(
+              new StandardDecryptingChannelFactory().newDecryptingChannel(channel, readers));
+      JsonNode json = ApiClient.JSON.readTree(plain.readAllBytes());
+      if (json.path(VERSION_FIELD).asInt() != VERSION) {
+        throw new CommandFailed(
+            "%s has version %d (expected: %d; use the release that wrote it)"
+                .formatted(file, json.path(VERSION_FIELD).asInt(), VERSION));
+      }
+      return SpecJson.read(json, SavedSwarm.class);
+    } catch (IOException
+        | GeneralSecurityException
+        | IllegalArgumentException
+        | BufferUnderflowException e) {
+      throw new CommandFailed(
+          Files.isReadable(file)
+              ? "%s does not open with the key in %s (expected: a whole file of 'skep migrate plan')"
+                  .formatted(file, key)
+              : "cannot read " + file + " (expected: the file of 'skep migrate plan')");
+    }
+  }
+
+  /** Replaces the file; it is on the disk when this returns. */
+  void write(SavedSwarm swarm) {
+    ObjectNode json = ((ObjectNode) SpecJson.tree(swarm)).put(VERSION_FIELD, VERSION);
+    try (AtomicFile next = AtomicFile.openForUser(file)) {
+      String recipient = recipient();
+      try (FileChannel channel = FileChannel.open(next.temporary(), StandardOpenOption.WRITE);
+          OutputStream plain =
+              Channels.newOutputStream(
+                  new StandardEncryptingChannelFactory()
+                      .newEncryptingChannel(
+                          channel,
+                          List.of(
+                              X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(
+                                  recipient))))) {
+        plain.write(ApiClient.JSON.writeValueAsBytes(json));
+      }
+      next.commit();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new CommandFailed("cannot write " + file + ": " + e);
+    }
+  }
+
+  private String recipient() throws IOException, GeneralSecurityException {
+    if (!Files.exists(key)) {
+      KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+      AtomicFile.replace(
+          key, (pair.getPrivate() + "\n").getBytes(StandardCharsets.US_ASCII), AtomicFile.PRIVATE);
+    }
+    byte[] secret = keys().getFirst().getBytes(StandardCharsets.US_ASCII);
+    return new X25519KeyFactory().translateKey(new SecretKeySpec(secret, "X25519")).toString();
+  }
+
+  private List<String> keys() {
+    try {
+      return AgeKeys.secret(key);
+    } catch (IOException e) {
+      throw new CommandFailed(
+          Files.isReadable(key)
+              ? String.valueOf(e.getMessage())
+              : "cannot read " + key + " (expected: the key of " + file + ")");
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.model.UrlText;
+import io.skep.model.spec.validation.PayloadSpecs;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the values of secrets, which Docker's API does not return. A service on this manager mounts
+ * them for a few seconds, and they are read by {@code exec}, so that they reach no log.
+ *
+ * @param node the id of this manager
+ */
+record SecretReader(ApiClient engine, String node, Progress progress) {
+  static final String SERVICE = "skep-secret-reader";
+
+  /** With the largest secrets, more would not fit into one message to the node. */
+  private static final int AT_ONCE = 50;
+
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final int FRAME_HEADER = 8;
+
+  /** Returns in Base64 the files in a directory that are named like these secrets. */
+  static Map<String, String> fromFiles(@Nullable Path folder, Collection<String> names) {
+    Map<String, String> values = new TreeMap<>();
+    if (folder == null) {
+      return values;
+    }
+    for (String name : names) {
+      Path file = folder.resolve(name);
+      if (!name.contains("/") && Files.isRegularFile(file)) {
+        // One byte too many is enough for the swarm to refuse it.
+        try (InputStream in = Files.newInputStream(file)) {
+          values.put(name, base64(in.readNBytes(PayloadSpecs.SECRET_LIMIT + 1)));
+        } catch (IOException e) {
+          throw new CommandFailed("--secrets: " + e);
+        }
+      }
+    }
+    return values;
+  }
+
+  /** Returns the values in Base64, given the id of each secret by its name. */
+  Map<String, String> read(Map<String, String> ids) {
+    Map<String, String> values = new TreeMap<>();
+    for (List<String> names :
+        ids.keySet().stream().gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+      removeService();
+      try {
+        String container = start(names, ids);
+        names.forEach(name -> values.put(name, base64(cat(container, name, ids.get(name)))));
+      } finally {
+        removeService();
+      }
+    }
+    return values;
+  }
+
+  /** Removes the service and its image, also after a command that was interrupted. */
+  void removeService() {
+    for (JsonNode service : engine.get("/services?filters=" + filter("name", SERVICE))) {
+      if (service.at("/Spec/Labels").has(HostPrograms.LABEL)) {
+        engine.call(Method.DELETE, "/services/" + service.path("ID").asText(), "");
+      }
+    }
+    progress.require(
+        LIMIT,
+        () -> {
+          new HostPrograms(engine).remove();
+          return List.of();
+        });
+  }
+
+  private String start(List<String> names, Map<String, String> ids) {
+    ObjectNode spec = ApiClient.JSON.createObjectNode().put("Name", SERVICE);
+    spec.withObject("/Labels").put(HostPrograms.LABEL, "1");
+    ObjectNode task = spec.withObject("/TaskTemplate");
+    task.withObject("/RestartPolicy").put("Condition", "none");
+    task.withObject("/LogDriver").put("Name", "none");
+    task.withObject("/Placement").putArray("Constraints").add("node.id==" + node);
+    ObjectNode container =
+        task.withObject("/ContainerSpec")
+            .put("Image", new HostPrograms(engine).image())
+            .put("StopSignal", "KILL");
+    container.putArray("Command").add("sleep").add("600");
+    container.set("Mounts", HostPrograms.mounts());
+    ArrayNode secrets = container.putArray("Secrets");
+    for (String name : names) {
+      ObjectNode secret =
+          secrets.addObject().put("SecretID", ids.get(name)).put("SecretName", name);
+      secret
+          .putObject("File")
+          .put("Name", ids.get(name))
+          .put("UID", "0")
+          .put("GID", "0")
+          .put("Mode", 0400);
+    }
+    String id = engine.post("/services/create", spec).path("ID").asText();
+    List<JsonNode> seen = new ArrayList<>();
+    Optional<String> _ =
+        progress.await(
+            LIMIT,
+            () -> {
+              seen.addFirst(engine.get("/tasks?filters=" + filter("service", id)).at("/0/Status"));
+              return seen.getFirst().path("State").asText().matches("running|failed|rejected")
+                  ? List.of()
+                  : List.of("the service that reads the secrets");
+            });
+    JsonNode status = seen.isEmpty() ? ApiClient.JSON.missingNode() : seen.getFirst();
+    if (!status.path("State").asText().equals("running")) {
+      throw new CommandFailed(
+          "the service that reads the secrets does not run (%s); give --secrets DIR instead"
+              .formatted(status.path("Err").asText(status.path("State").asText()).strip()));
+    }
+    return status.at("/ContainerStatus/ContainerID").asText();
+  }
+
+  private byte[] cat(String container, String name, @Nullable String id) {
+    ObjectNode request = ApiClient.JSON.createObjectNode().put("AttachStdout", true);
+    request.putArray("Cmd").add("cat").add("/run/secrets/" + id);
+    String exec =
+        "/exec/" + engine.post("/containers/" + container + "/exec", request).path("Id").asText();
+    ByteArrayOutputStream value = new ByteArrayOutputStream();
+    try (Response response = engine.send(Method.POST, exec + "/start", "{}")) {
+      InputStream frames = response.getBody();
+      for (byte[] header = frames.readNBytes(FRAME_HEADER);
+          header.length == FRAME_HEADER;
+          header = frames.readNBytes(FRAME_HEADER)) {
+        value.write(frames.readNBytes(ByteBuffer.wrap(header).getInt(4)));
+      }
+    } catch (IOException e) {
+      throw new CommandFailed("secret " + name + ": " + e);
+    }
+    progress.require(
+        LIMIT,
+        () -> engine.get(exec + "/json").path("Running").asBoolean() ? List.of("cat") : List.of());
+    if (engine.get(exec + "/json").path("ExitCode").asInt(1) != 0 || value.size() == 0) {
+      throw new CommandFailed("secret " + name + " cannot be read; give --secrets DIR instead");
+    }
+    return value.toByteArray();
+  }
+
+  private static String filter(String key, String value) {
+    return UrlText.encode("{\"%s\":[\"%s\"]}".formatted(key, value));
+  }
+
+  private static String base64(byte[] value) {
+    return Base64.getEncoder().encodeToString(value);
+  }
+}

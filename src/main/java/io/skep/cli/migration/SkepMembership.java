@@ -1,0 +1,95 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.migration.ImportPlan;
+import io.skep.migration.SavedSwarm;
+import java.time.Duration;
+import java.util.List;
+
+/** Has this host's daemon create the new swarm, join it or leave it. */
+record SkepMembership(ApiClient api, Progress progress) {
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  static boolean isSkep(ApiClient api) {
+    return api.get("/version").path("Components").findValuesAsText("Name").contains("Skep");
+  }
+
+  /** Returns {@code inactive}, {@code pending}, {@code active}, {@code error} or {@code locked}. */
+  String state() {
+    if (!isSkep(api)) {
+      throw new CommandFailed(
+          "--host is a Docker Engine (expected: Skep's socket; is DOCKER_HOST set?)");
+    }
+    return api.get("/info").at("/Swarm/LocalNodeState").asText();
+  }
+
+  boolean isInSwarm() {
+    return !state().equals("inactive");
+  }
+
+  /** Fails unless the daemon runs, and is free to take this host. */
+  void requireFree() {
+    if (isInSwarm()) {
+      throw new CommandFailed("Skep is in a swarm on this host already (expected: in none)");
+    }
+  }
+
+  /**
+   * Creates the swarm with the identity and the settings of the saved one, unless it exists.
+   *
+   * @param addresses those of this node
+   */
+  void create(SavedSwarm saved, ObjectNode addresses) {
+    if (!isInSwarm()) {
+      api.post("/swarm/init", addresses.setAll(settings(saved)));
+    }
+    progress.require(
+        LIMIT, () -> state().equals("active") ? List.of() : List.of("Skep, which is " + state()));
+    String id = api.get("/swarm").path("ID").asText();
+    if (!id.equals(saved.id())) {
+      throw new CommandFailed("Skep is in the swarm %s (expected: %s)".formatted(id, saved.id()));
+    }
+  }
+
+  /** The root CA is new, so an external one cannot sign for it. */
+  static ObjectNode settings(SavedSwarm saved) {
+    ObjectNode request = saved.settings().deepCopy();
+    request.retain("Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort");
+    request.withObject("/Spec/CAConfig").retain("NodeCertExpiry");
+    request.put("Availability", ImportPlan.JOINING);
+    return request.set("SkepIdentity", saved.identity());
+  }
+
+  /** Joins, unless the daemon has or still tries to. */
+  void join(String manager, String token, ObjectNode addresses) {
+    addresses.put("JoinToken", token).put("Availability", ImportPlan.JOINING);
+    addresses.putArray("RemoteAddrs").add(manager);
+    progress.require(
+        LIMIT,
+        () -> {
+          if (!isInSwarm()) {
+            api.post("/swarm/join", addresses);
+          }
+          JsonNode swarm = api.get("/info").path("Swarm");
+          return swarm.path("LocalNodeState").asText().equals("active")
+              ? List.of()
+              : List.of(("the join " + swarm.path("Error").asText()).strip());
+        });
+  }
+
+  /** Leaves. The daemon stops the tasks first, and keeps the swarm's history on its disk. */
+  void leave() {
+    progress.require(
+        LIMIT,
+        () -> {
+          if (isInSwarm()) {
+            api.call(Method.POST, "/swarm/leave?force=1", "");
+          }
+          return List.of();
+        });
+  }
+}

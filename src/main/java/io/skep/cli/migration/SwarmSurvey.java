@@ -1,0 +1,112 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.ca.SwarmIdentity;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.migration.Inventory;
+import io.skep.migration.SavedSwarm;
+import io.skep.migration.SavedSwarm.SecretValue;
+import io.skep.model.json.SpecJson;
+import io.skep.model.spec.LocalVolumes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Reads all of a Docker Swarm on one of its managers, and has the options for its secrets. */
+final class SwarmSurvey {
+  @Option(
+      names = "--read-secrets",
+      description = "read the values of the secrets, by a service that runs for a few seconds")
+  boolean readsSecrets;
+
+  @Option(
+      names = "--secrets",
+      paramLabel = "DIR",
+      description =
+          "take values of secrets from the files in this directory that are named like them")
+  @Nullable Path secretFiles;
+
+  /**
+   * Returns the swarm as it is now.
+   *
+   * @param earlier gives its identity, with which hosts may be waiting, and its secrets' values
+   */
+  SavedSwarm read(MovingHost host, Optional<SavedSwarm> earlier) throws IOException {
+    JsonNode membership = host.docker().info();
+    if (!membership.path("ControlAvailable").asBoolean()) {
+      throw new CommandFailed(
+          "this host's engine is %s (expected: a manager of Docker Swarm)"
+              .formatted(host.docker().isInSwarm() ? "no active manager" : "in no swarm"));
+    }
+    ApiClient engine = host.engine();
+    ObjectNode settings = engine.get("/swarm").deepCopy();
+    settings.remove("JoinTokens");
+    String id = settings.path("ID").asText();
+    Optional<SavedSwarm> same = earlier.filter(it -> it.id().equals(id));
+    Inventory inventory = SwarmReader.source(engine);
+    Inventory.Node self = inventory.node(membership.path("NodeID").asText()).orElseThrow();
+    return new SavedSwarm(
+        settings,
+        self.id(),
+        inventory,
+        secrets(host, self, same.map(SavedSwarm::secrets).orElse(Map.of())),
+        sharedPaths(),
+        same.map(SavedSwarm::identity)
+            .filter(JsonNode::isObject)
+            .orElseGet(
+                () -> SpecJson.tree(SwarmIdentity.create(id, Instant.now(), new SecureRandom()))));
+  }
+
+  private Map<String, SecretValue> secrets(
+      MovingHost host, Inventory.Node self, Map<String, SecretValue> earlier) {
+    Map<String, String> ids = new TreeMap<>();
+    Map<String, String> readable = new TreeMap<>();
+    for (JsonNode secret : host.engine().get("/secrets")) {
+      JsonNode spec = secret.path("Spec");
+      ids.put(spec.path("Name").asText(), secret.path("ID").asText());
+      // A task sees only what a template becomes, and a driver keeps its values itself.
+      if (spec.at("/Templating/Name").asText().isEmpty()
+          && spec.at("/Driver/Name").asText().isEmpty()) {
+        readable.put(spec.path("Name").asText(), secret.path("ID").asText());
+      }
+    }
+    Map<String, SecretValue> values = new TreeMap<>(earlier);
+    values.entrySet().removeIf(each -> !each.getValue().id().equals(ids.get(each.getKey())));
+    Map<String, String> found = new TreeMap<>(SecretReader.fromFiles(secretFiles, ids.keySet()));
+    readable.keySet().removeIf(name -> values.containsKey(name) || found.containsKey(name));
+    String question =
+        "Read the values of " + readable.size() + " secrets by a short-lived service?";
+    if (!readable.isEmpty()
+        && (readsSecrets || MigrationOptions.agrees(host.progress(), question))) {
+      if (!self.availability().equals("active")) {
+        throw new CommandFailed(
+            "this manager's availability is %s, so it cannot read the secrets (expected: active, or --secrets DIR)"
+                .formatted(self.availability()));
+      }
+      found.putAll(new SecretReader(host.engine(), self.id(), host.progress()).read(readable));
+    }
+    found.forEach(
+        (name, data) -> values.put(name, new SecretValue(String.valueOf(ids.get(name)), data)));
+    return values;
+  }
+
+  private static List<String> sharedPaths() throws IOException {
+    return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8)
+        .lines()
+        .map(line -> line.split(" ", -1))
+        .filter(mount -> LocalVolumes.isShared(mount[2]))
+        .map(mount -> mount[1].replace("\\040", " "))
+        .toList();
+  }
+}

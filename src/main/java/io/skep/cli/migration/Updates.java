@@ -1,0 +1,31 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import java.util.function.Consumer;
+
+/** Changes the spec of a node or a service, in Docker Swarm or in Skep. */
+final class Updates {
+  private static final int ATTEMPTS = 10;
+
+  private Updates() {}
+
+  /** Reads, changes and writes a spec; again if the object has changed in between. */
+  static void spec(ApiClient api, String path, Consumer<ObjectNode> change) {
+    for (int attempt = 1; ; attempt++) {
+      JsonNode object = api.get(path);
+      ObjectNode spec = object.withObject("/Spec");
+      change.accept(spec);
+      try {
+        api.post(path + "/update?version=" + object.at("/Version/Index"), spec);
+        return;
+      } catch (CommandFailed e) {
+        if (attempt == ATTEMPTS || !String.valueOf(e.getMessage()).contains("out of sequence")) {
+          throw e;
+        }
+      }
+    }
+  }
+}

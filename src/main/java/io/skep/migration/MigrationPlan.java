@@ -1,0 +1,202 @@
+package io.skep.migration;
+
+import io.skep.migration.ImportStep.Action;
+import io.skep.model.EntityKind;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.validation.NetworkSpecs;
+import io.skep.model.spec.validation.ServiceSpecs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the move of a whole swarm will do, found before anything stops.
+ *
+ * @param steps as they are once all hosts have joined, without those for nodes
+ * @param refusals what would be lost or would not start, each with its remedy
+ */
+public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<String> refusals) {
+
+  /**
+   * Makes the plan.
+   *
+   * @param supplied the secrets whose values are known
+   */
+  public static MigrationPlan of(
+      Inventory source, Set<String> supplied, ImportScope.WholeSwarm scope) {
+    Inventory joined =
+        new Inventory(
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            source.nodesUp(),
+            Map.of(),
+            new TreeMap<>());
+    // The services are planned as if all values were there, so that one run shows all refusals.
+    List<ImportStep> steps =
+        new ImportPlan(source, joined, source.secrets().keySet(), scope)
+            .steps(FoundData.NOTHING).stream()
+                .filter(step -> step.kind() != EntityKind.NODE)
+                .map(
+                    step ->
+                        lacksValue(step, supplied)
+                            ? ImportStep.idle(Action.MISSING, step.kind(), step.name(), "")
+                            : step)
+                .toList();
+    return new MigrationPlan(
+        steps,
+        warnings(source, steps),
+        Stream.of(
+                nodeRefusals(source),
+                secretRefusals(steps),
+                steps.stream().flatMap(step -> refusal(step, source).stream()))
+            .flatMap(each -> each)
+            .toList());
+  }
+
+  private static boolean lacksValue(ImportStep step, Set<String> supplied) {
+    return step.work() instanceof ImportStep.CreateSecret secret
+        && !secret.spec().hasDriver()
+        && !supplied.contains(step.name());
+  }
+
+  private static Stream<String> nodeRefusals(Inventory source) {
+    Stream<String> namesakes =
+        source.nodesUp().stream()
+            .collect(
+                Collectors.groupingBy(
+                    Inventory.Node::hostname, TreeMap::new, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .filter(each -> each.getValue() > 1)
+            .map(
+                each ->
+                    "%d hosts are called %s, so their labels and data cannot be told apart: rename them"
+                        .formatted(each.getValue(), each.getKey()));
+    Stream<String> foreign =
+        source.nodesUp().stream()
+            .filter(node -> !node.system().equals("linux"))
+            .map(
+                node ->
+                    "host %s runs %s, and Skep needs Linux: remove it from the swarm"
+                        .formatted(node.hostname(), node.system()));
+    return Stream.concat(namesakes, foreign);
+  }
+
+  private static Stream<String> secretRefusals(List<ImportStep> steps) {
+    String missing =
+        steps.stream()
+            .filter(step -> step.action() == Action.MISSING)
+            .map(ImportStep::name)
+            .collect(Collectors.joining(", "));
+    return missing.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            "the values of these secrets are not saved: "
+                + missing
+                + ". Give --read-secrets, or --secrets DIR with a file for each; a template needs its file");
+  }
+
+  private static Optional<String> refusal(ImportStep step, Inventory source) {
+    Optional<String> why =
+        switch (step.work()) {
+          case ImportStep.CreateService(ServiceSpec spec) -> fault(spec).map(SpecFault::message);
+          case ImportStep.CreateNetwork(NetworkSpec spec) ->
+              NetworkSpecs.invalid(spec).map(SpecFault::message);
+          case null, default -> Optional.empty();
+        };
+    if (step.kind() == EntityKind.VOLUME && step.action() == Action.WAIT) {
+      why =
+          Optional.of(
+              "a cluster volume for one host moves with 'skep import-swarm'; " + step.note());
+    }
+    Inventory.Service service = source.services().get(step.name());
+    if (step.kind() == EntityKind.SERVICE
+        && service != null
+        && ServiceCopy.renamedData(ServiceCopy.of(service, source)).isPresent()) {
+      why = Optional.of(step.note());
+    }
+    return why.map(words -> step.kind() + " " + step.name() + ": " + words);
+  }
+
+  private static Optional<SpecFault> fault(ServiceSpec spec) {
+    return ServiceSpecs.unreadable(spec)
+        .or(
+            () ->
+                ServiceSpecs.invalid(null, ServiceSpecs.stored(spec, String.valueOf(spec.name()))));
+  }
+
+  private static List<String> warnings(Inventory source, List<ImportStep> steps) {
+    List<String> warnings = new ArrayList<>();
+    note(
+        warnings,
+        "These hosts are down. A task with data there waits until its host has moved",
+        source.nodes().stream().map(Inventory.Node::hostname).filter(it -> !source.hasHost(it)));
+    note(
+        warnings,
+        "These services have volumes without a name, which start empty, as after any restart",
+        services(source, MigrationPlan::hasUnnamedVolume));
+    note(
+        warnings,
+        "These jobs still run, and are stopped",
+        services(source, service -> service.spec().runsToCompletion() && service.running() > 0));
+    note(
+        warnings,
+        "These services lack tasks in Docker Swarm, so nothing waits for them",
+        services(source, it -> !it.hasEnded() && it.running() < it.spec().replicas().orElse(0L)));
+    note(
+        warnings,
+        "These jobs stay in the file. 'skep import-swarm --from FILE --service NAME --yes' runs one",
+        steps.stream()
+            .filter(step -> step.kind() == EntityKind.SERVICE && step.action() == Action.SKIP)
+            .map(ImportStep::name));
+    note(
+        warnings,
+        "These encrypted networks need WireGuard, and the UDP port after that of overlay networks",
+        source.networks().entrySet().stream()
+            .filter(
+                each ->
+                    Optional.ofNullable(each.getValue().options())
+                        .filter(it -> it.containsKey("encrypted"))
+                        .isPresent())
+            .map(Map.Entry::getKey));
+    if (source.nodesUp().stream().filter(Inventory.Node::manages).count() > 1) {
+      warnings.add("The managers must also reach each other at TCP port 2378");
+    }
+    return warnings;
+  }
+
+  private static boolean hasUnnamedVolume(Inventory.Service service) {
+    return Optional.ofNullable(service.spec().taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .orElse(List.of())
+        .stream()
+        .anyMatch(
+            it -> "volume".equals(it.type()) && (it.source() == null || it.source().isEmpty()));
+  }
+
+  private static Stream<String> services(Inventory source, Predicate<Inventory.Service> concerned) {
+    return source.services().entrySet().stream()
+        .filter(each -> concerned.test(each.getValue()))
+        .map(Map.Entry::getKey);
+  }
+
+  private static void note(List<String> warnings, String what, Stream<String> names) {
+    String list = names.distinct().collect(Collectors.joining(", "));
+    if (!list.isEmpty()) {
+      warnings.add(what + ": " + list);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.skep.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that the move of a whole swarm needs. It is stored as JSON, so fields may only be added.
+ *
+ * @param settings as {@code GET /swarm} shows them, without the join tokens
+ * @param manager the id of the node that moves first
+ * @param secrets the values that are known, by the names of their secrets
+ * @param sharedPaths see {@link ImportScope.WholeSwarm}
+ * @param identity that of the new swarm, with its keys; null once the move is finished
+ */
+public record SavedSwarm(
+    JsonNode settings,
+    String manager,
+    Inventory inventory,
+    Map<String, SecretValue> secrets,
+    List<String> sharedPaths,
+    @Nullable JsonNode identity) {
+
+  /**
+   * The value of a secret, in Base64.
+   *
+   * @param id that of the secret, as another may get its name
+   */
+  public record SecretValue(String id, String data) {
+    /** Leaves out the value. */
+    @Override
+    public String toString() {
+      return "<value of secret " + id + ">";
+    }
+  }
+
+  /** Returns the swarm's id. */
+  public String id() {
+    return settings.path("ID").asText();
+  }
+
+  /** Returns the values in Base64, by the names of their secrets. */
+  public SortedMap<String, String> secretValues() {
+    SortedMap<String, String> values = new TreeMap<>();
+    secrets.forEach((name, value) -> values.put(name, value.data()));
+    return values;
+  }
+
+  /** Returns the scope of its import. */
+  public ImportScope.WholeSwarm scope() {
+    return new ImportScope.WholeSwarm(sharedPaths);
+  }
+
+  /** Returns the plan of its move. */
+  public MigrationPlan plan() {
+    return MigrationPlan.of(inventory, secrets.keySet(), scope());
+  }
+
+  /** Returns the node that moves first. */
+  public Inventory.Node firstNode() {
+    return inventory.node(manager).orElseThrow();
+  }
+
+  /** Returns the same swarm with other objects. */
+  public SavedSwarm with(Inventory other) {
+    return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity);
+  }
+
+  /** Returns the same swarm without keys and values of secrets. */
+  public SavedSwarm withoutSecrets() {
+    return new SavedSwarm(settings, manager, inventory, Map.of(), sharedPaths, null);
+  }
+
+  /** Leaves out the secrets. */
+  @Override
+  public String toString() {
+    return "<saved swarm " + id() + ">";
+  }
+}

@@ -1,0 +1,200 @@
+package io.skep.migration;
+
+import static io.skep.model.EntityKind.SERVICE;
+
+import io.skep.migration.ImportStep.Action;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StartAfter;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.SecretReference;
+import io.skep.model.volume.ClusterMount;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Plans the copies of services: each starts beside its data, and after its databases. */
+final class ServiceImport {
+  private final Inventory source;
+  private final Inventory target;
+  private final ImportScope scope;
+  private final VolumeCopies volumes;
+  private final StartDependencies order;
+
+  ServiceImport(Inventory source, Inventory target, ImportScope scope, VolumeCopies volumes) {
+    this.source = source;
+    this.target = target;
+    this.scope = scope;
+    this.volumes = volumes;
+    this.order = new StartDependencies(source, this::isGoingToRun);
+  }
+
+  /** One that does not run in a swarm that moves whole is broken, and would hold its clients. */
+  private boolean isGoingToRun(Inventory.Service service) {
+    long replicas = service.spec().replicas().orElse(1L);
+    return replicas > 0
+        && !service.spec().runsToCompletion()
+        && !service.hasEnded()
+        && (scope instanceof ImportScope.HostByHost
+            || source.steadyTasks(service, Set.of()) >= replicas);
+  }
+
+  /** Returns the steps, those of databases first, as all others wait for them. */
+  Stream<ImportStep> steps(FoundData found) {
+    return source.services().entrySet().stream()
+        .sorted(Comparator.comparing(each -> !order.of(each.getKey()).isEmpty()))
+        .map(each -> step(each.getKey(), each.getValue(), found));
+  }
+
+  /** Returns the volumes and paths whose hosts only the nodes can tell. */
+  Stream<String> questions() {
+    return source.services().entrySet().stream()
+        .filter(
+            each ->
+                Optional.ofNullable(target.services().get(each.getKey()))
+                    .map(ServiceImport::lacksHost)
+                    .orElse(true))
+        .flatMap(each -> slotHosts(each.getValue()).questions());
+  }
+
+  private static boolean lacksHost(Inventory.Service copy) {
+    return DataHosts.of(copy.spec()).containsValue(SlotHosts.UNKNOWN);
+  }
+
+  SlotHosts slotHosts(Inventory.Service service) {
+    return new SlotHosts(source, target, scope, service, ServiceCopy.of(service, source));
+  }
+
+  private ImportStep step(String name, Inventory.Service service, FoundData found) {
+    SlotHosts slots = slotHosts(service);
+    SortedMap<Long, String> hosts = slots.hosts(found);
+    Inventory.Service present = target.services().get(name);
+    if (present != null) {
+      return lacksHost(present) && !hosts.containsValue(SlotHosts.UNKNOWN)
+          ? new ImportStep(
+              Action.LABEL,
+              SERVICE,
+              name,
+              hosts.isEmpty() ? "has no data on any host" : data(hosts),
+              new ImportStep.LabelService(present.id(), DataHosts.LABEL, DataHosts.value(hosts)))
+          : ImportStep.idle(Action.KEEP, SERVICE, name, "is there already");
+    }
+    Optional<String> skipped = whyNot(name, service, slots.copy(), hosts);
+    if (skipped.isPresent()) {
+      return ImportStep.idle(Action.SKIP, SERVICE, name, skipped.get());
+    }
+    List<String> awaited = volumes.awaitedBy(service.spec());
+    // Its tasks would start at once with a volume of that name.
+    if (awaited.stream().anyMatch(each -> target.volumes().containsKey(each))) {
+      return ImportStep.idle(
+          Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
+    }
+    List<String> lacking = secrets(service.spec()).filter(volumes.hasSecret().negate()).toList();
+    return lacking.isEmpty()
+        ? creation(name, service, slots.copy(), hosts, awaited)
+        : ImportStep.idle(Action.WAIT, SERVICE, name, "needs secret " + String.join(", ", lacking));
+  }
+
+  private ImportStep creation(
+      String name,
+      Inventory.Service service,
+      ServiceSpec plain,
+      SortedMap<Long, String> hosts,
+      List<String> awaitedVolumes) {
+    ServiceSpec spec = plain;
+    List<String> notes = new ArrayList<>();
+    if (service.hasEnded() && spec.replicas().isPresent() && !named().contains(name)) {
+      spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
+      notes.add("with 0 replicas, as it has ended and would run again");
+    }
+    if (!hosts.isEmpty() && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)) {
+      spec = spec.withLabel(DataHosts.LABEL, DataHosts.value(hosts));
+      notes.add(data(hosts));
+    }
+    List<String> first = order.of(name);
+    if (!first.isEmpty()) {
+      spec = spec.withLabel(StartAfter.LABEL, String.join(",", first));
+      notes.add("starts after " + String.join(", ", first));
+    }
+    if (!awaitedVolumes.isEmpty()) {
+      notes.add("its tasks wait for volume " + String.join(", ", awaitedVolumes));
+    }
+    return new ImportStep(
+        Action.CREATE, SERVICE, name, String.join("; ", notes), new ImportStep.CreateService(spec));
+  }
+
+  private static String data(SortedMap<Long, String> hosts) {
+    if (hosts.containsValue(SlotHosts.UNKNOWN)) {
+      return "waits until the host of its data is found, or the label %s names it"
+          .formatted(DataHosts.LABEL);
+    }
+    return "stays with its data on "
+        + String.join(", ", hosts.values().stream().distinct().toList());
+  }
+
+  private static Stream<String> secrets(ServiceSpec spec) {
+    return Optional.ofNullable(spec.taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::secrets)
+        .stream()
+        .flatMap(List::stream)
+        .map(SecretReference::secretName)
+        .map(String::valueOf);
+  }
+
+  private Set<String> named() {
+    return scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.named() : Set.of();
+  }
+
+  /** Returns why a service is not copied; empty if it is. */
+  private Optional<String> whyNot(
+      String name, Inventory.Service service, ServiceSpec copy, SortedMap<Long, String> hosts) {
+    if (!named().isEmpty() && !named().contains(name)) {
+      return Optional.of("is not named");
+    }
+    Optional<String> renamed = ServiceCopy.renamedData(copy);
+    if (renamed.isPresent()) {
+      return Optional.of(
+          "%s would be empty, as its name has an ID that changes: give it a fixed name"
+              .formatted(renamed.get()));
+    }
+    if (named().contains(name)) {
+      return Optional.empty();
+    }
+    if (copy.runsToCompletion() || (copy.isGlobal() && service.hasEnded())) {
+      return Optional.of("the job would run again: copy it with --service");
+    }
+    if (scope instanceof ImportScope.WholeSwarm) {
+      return Optional.empty();
+    }
+    if (ClusterMount.of(copy.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
+      return Optional.of("writes to a cluster volume: copy it with --service");
+    }
+    return copy.writesToStorage() && !endsWithTheSwarm(copy, hosts)
+        ? Optional.of(
+            "writes to a volume or bind mount: copy it with --service, and remove it in Docker Swarm"
+                + " before its host moves")
+        : Optional.empty();
+  }
+
+  /**
+   * Whether all its data are on the last manager. Its spec is lost when that host leaves, and no
+   * swarm is left that could start a second writer.
+   */
+  private boolean endsWithTheSwarm(ServiceSpec copy, SortedMap<Long, String> hosts) {
+    Predicate<String> isLast =
+        host -> ImportPlan.lastManager(source).filter(host::equals).isPresent();
+    return !hosts.isEmpty()
+        && hosts.values().stream().allMatch(isLast)
+        && !(DataPolicy.of(copy) instanceof DataPolicy.Freely);
+  }
+}

@@ -1,0 +1,199 @@
+package io.skep.migration;
+
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.template.TaskContext;
+import io.skep.model.template.Template;
+import io.skep.model.template.TemplateException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the host that has the data of each slot of a service. The old swarm's tasks tell. A slot
+ * without any, as of a service that is scaled to 0, is looked for on the nodes of the new swarm.
+ *
+ * @param copy the service's spec for the new swarm
+ */
+record SlotHosts(
+    Inventory source,
+    Inventory target,
+    ImportScope scope,
+    Inventory.Service service,
+    ServiceSpec copy) {
+  /** Stands for a host that is not known. The slot waits for it, as no node has this name. */
+  static final String UNKNOWN = "unknown";
+
+  /** How many slots beyond the replicas are looked for, if each has a volume of its own. */
+  private static final int FURTHER_SLOTS = 20;
+
+  /** Returns the volumes and paths that tie a slot to its host. */
+  List<String> sources() {
+    TaskSpec task = copy.taskTemplate();
+    List<String> shared =
+        scope instanceof ImportScope.WholeSwarm(List<String> paths) ? paths : List.of();
+    return task == null || copy.isGlobal()
+        ? List.of()
+        : LocalVolumes.andPaths(task).stream()
+            .filter(name -> shared.stream().noneMatch(path -> (name + "/").startsWith(path + "/")))
+            .toList();
+  }
+
+  /** Returns the host of each slot that has data, or may have. */
+  SortedMap<Long, String> hosts(FoundData found) {
+    SortedMap<Long, String> hosts = ofTasks();
+    if (!isUnsure()) {
+      return hosts;
+    }
+    for (long slot : candidates()) {
+      if (hosts.containsKey(slot)) {
+        continue;
+      }
+      Optional<List<String>> holders = holders(slot, found, hosts);
+      if (holders.isPresent() && holders.get().size() == 1) {
+        hosts.put(slot, holders.get().getFirst());
+      } else if (holders.map(several -> !several.isEmpty()).orElse(slots().contains(slot))) {
+        hosts.put(slot, UNKNOWN);
+      }
+    }
+    return hosts;
+  }
+
+  /** Returns the volumes and paths for which the nodes have to be asked. */
+  Stream<String> questions() {
+    return isUnsure()
+        ? candidates().stream()
+            .flatMap(slot -> source.nodes().stream().flatMap(node -> names(slot, node.hostname())))
+        : Stream.empty();
+  }
+
+  private boolean isUnsure() {
+    return !sources().isEmpty() && !ofTasks().keySet().containsAll(slots());
+  }
+
+  private SortedMap<Long, String> ofTasks() {
+    SortedMap<Long, String> hosts = new TreeMap<>();
+    if (!sources().isEmpty()) {
+      slots().forEach(slot -> ofTasks(slot).ifPresent(host -> hosts.put(slot, host)));
+    }
+    return hosts;
+  }
+
+  /**
+   * The data are where the slot runs, or else where it was stopped. A slot that has only failed, on
+   * several hosts, may have failed there for lack of its data.
+   */
+  private Optional<String> ofTasks(long slot) {
+    if (source.nodes().size() == 1) {
+      return Optional.of(source.nodes().getFirst().hostname());
+    }
+    List<Inventory.Task> started =
+        service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
+    boolean oneHost = started.stream().map(Inventory.Task::node).distinct().count() == 1;
+    return started.stream()
+        .filter(Inventory.Task::runs)
+        .findFirst()
+        .or(
+            () ->
+                started.stream()
+                    .filter(task -> oneHost || !task.state().equals("failed"))
+                    .findFirst())
+        .flatMap(task -> source.node(task.node()))
+        .map(last -> hasLeftMovedHost(started, last) ? UNKNOWN : last.hostname());
+  }
+
+  /** Docker Swarm has then started the slot with empty volumes, and both hosts may have data. */
+  private boolean hasLeftMovedHost(List<Inventory.Task> started, Inventory.Node last) {
+    return scope instanceof ImportScope.HostByHost
+        && started.stream()
+            .flatMap(task -> source.node(task.node()).stream())
+            .anyMatch(
+                node ->
+                    !node.hostname().equals(last.hostname()) && target.hasHost(node.hostname()));
+  }
+
+  /** Returns the slots that have tasks, and those that scaling up would add; at least one. */
+  private SortedSet<Long> slots() {
+    SortedSet<Long> slots =
+        service.tasks().stream()
+            .map(Inventory.Task::slot)
+            .collect(Collectors.toCollection(TreeSet::new));
+    long wanted = Math.max(1, service.spec().replicas().orElse(1L));
+    for (long slot = copy.runsToCompletion() ? 0 : 1; slots.size() < wanted; slot++) {
+      slots.add(slot);
+    }
+    return slots;
+  }
+
+  private SortedSet<Long> candidates() {
+    SortedSet<Long> slots = slots();
+    if (hasDataPerSlot()) {
+      LongStream.rangeClosed(1, slots.size() + (long) FURTHER_SLOTS).forEach(slots::add);
+    }
+    return slots;
+  }
+
+  /** Whether the names of its volumes or paths differ from slot to slot. */
+  boolean hasDataPerSlot() {
+    return sources().stream().anyMatch(name -> name.contains(".Task.Slot"));
+  }
+
+  /** Returns the hosts with data that no other slot uses; empty until all hosts have answered. */
+  private Optional<List<String>> holders(long slot, FoundData found, Map<Long, String> taken) {
+    boolean complete =
+        found.silent().isEmpty()
+            && source.nodesUp().stream().allMatch(node -> target.hasHost(node.hostname()))
+            && questions().allMatch(found.hosts()::containsKey);
+    List<String> holders =
+        source.nodes().stream()
+            .map(Inventory.Node::hostname)
+            .distinct()
+            .filter(host -> hasDataPerSlot() || !taken.containsValue(host))
+            .filter(
+                host ->
+                    names(slot, host)
+                        .anyMatch(
+                            name -> found.hosts().getOrDefault(name, List.of()).contains(host)))
+            .toList();
+    return complete ? Optional.of(holders) : Optional.empty();
+  }
+
+  /** Volumes tell more than paths, which hosts may have in advance. */
+  private Stream<String> names(long slot, String host) {
+    List<String> telling =
+        sources().stream()
+            .filter(name -> !hasDataPerSlot() || name.contains(".Task.Slot"))
+            .toList();
+    List<String> volumes = telling.stream().filter(name -> !name.startsWith("/")).toList();
+    TaskContext context =
+        new TaskContext(
+            service.id(),
+            String.valueOf(copy.name()),
+            Objects.requireNonNullElse(copy.labels(), Map.of()),
+            "",
+            host,
+            "",
+            "",
+            "",
+            "",
+            Long.toString(slot));
+    return (volumes.isEmpty() ? telling : volumes).stream().map(name -> expanded(name, context));
+  }
+
+  private static String expanded(String name, TaskContext context) {
+    try {
+      return Template.expand(name, context.dot());
+    } catch (TemplateException e) {
+      return name; // No task has had a volume of such a name.
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.skep.migration;
+
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StartAfter;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Healthcheck;
+import io.skep.model.volume.ClusterMount;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which services are the clients of which databases, as Docker Swarm keeps no such order. A
+ * client shares a network with its database, and names it or has no other service to talk to.
+ */
+final class StartDependencies {
+  private static final Pattern DATABASE_IMAGE =
+      Pattern.compile(
+          "(.*-)?(postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|percona|mssql|mongo(db)?"
+              + "|redis|valkey|keydb|memcached|elasticsearch|opensearch|cassandra|scylla|couchdb"
+              + "|clickhouse|influxdb|cockroach|neo4j|etcd|zookeeper|kafka|rabbitmq|nats|minio)"
+              + "(-(server|ha|galera|stack))?");
+
+  /** A service waits only for one that is at least as far down this list. */
+  private enum Kind {
+    STATELESS,
+    STATEFUL,
+    DATABASE
+  }
+
+  /**
+   * What tells how a service relates to others.
+   *
+   * @param names its names in each of its networks, in lower case
+   * @param words all in its command, variables and configs that could be the name of a host
+   */
+  private record Member(
+      String name,
+      Kind kind,
+      boolean servesWeb,
+      Map<String, List<String>> names,
+      Set<String> words) {
+
+    boolean meets(Member other) {
+      return !name.equals(other.name) && names.keySet().stream().anyMatch(other.names::containsKey);
+    }
+
+    boolean mentions(Member other) {
+      return meets(other)
+          && names.keySet().stream()
+              .flatMap(network -> other.names.getOrDefault(network, List.of()).stream())
+              .anyMatch(words::contains);
+    }
+  }
+
+  private final SortedMap<String, List<String>> awaited = new TreeMap<>();
+
+  /**
+   * Finds the order.
+   *
+   * @param starts whether a service is going to run, so that others can wait for it
+   */
+  StartDependencies(Inventory source, Predicate<Inventory.Service> starts) {
+    List<Member> all =
+        source.services().entrySet().stream()
+            .map(it -> member(it.getKey(), it.getValue(), source))
+            .toList();
+    List<Member> servers =
+        all.stream()
+            .filter(each -> each.kind != Kind.STATELESS)
+            .filter(each -> starts.test(Objects.requireNonNull(source.services().get(each.name))))
+            .toList();
+    for (Member client : all) {
+      boolean mentionsNone = all.stream().noneMatch(client::mentions);
+      awaited.put(
+          client.name,
+          servers.stream()
+              .filter(server -> client.meets(server) && needs(client, server, mentionsNone))
+              .map(Member::name)
+              .toList());
+    }
+  }
+
+  /** Returns the services that must run first. Those that need each other start together. */
+  List<String> of(String service) {
+    return awaited.getOrDefault(service, List.of()).stream()
+        .filter(server -> !reaches(server, service))
+        .limit(StartAfter.MOST_SERVICES)
+        .toList();
+  }
+
+  private boolean reaches(String from, String to) {
+    Set<String> seen = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(List.of(from));
+    while (!open.isEmpty()) {
+      awaited.getOrDefault(open.pop(), List.of()).stream().filter(seen::add).forEach(open::push);
+    }
+    return seen.contains(to);
+  }
+
+  /**
+   * The address of a database may be in a secret or in the image, so all its neighbours count as
+   * clients. Another service may need its neighbour to become healthy, and is awaited more rarely.
+   */
+  private static boolean needs(Member client, Member server, boolean mentionsNone) {
+    if (server.kind == Kind.DATABASE) {
+      return client.kind != Kind.DATABASE || client.mentions(server);
+    }
+    return client.kind != Kind.DATABASE
+        && !server.mentions(client)
+        && (client.mentions(server)
+            || (client.kind == Kind.STATELESS && mentionsNone && !server.servesWeb));
+  }
+
+  private static Member member(String name, Inventory.Service service, Inventory source) {
+    ServiceSpec spec = ServiceCopy.of(service, source);
+    Optional<TaskSpec> task = Optional.ofNullable(spec.taskTemplate());
+    Map<String, List<String>> names = new TreeMap<>();
+    for (NetworkAttachment network : task.map(TaskSpec::networks).orElse(List.of())) {
+      names.put(
+          String.valueOf(network.target()),
+          Stream.concat(Stream.of(name), Stream.ofNullable(network.aliases()).flatMap(List::stream))
+              .map(each -> each.toLowerCase(Locale.ROOT))
+              .toList());
+    }
+    return new Member(
+        name,
+        kind(spec),
+        service.ports().stream()
+            .map(PortConfig::publishedPort)
+            .anyMatch(it -> it == 80 || it == 443),
+        names,
+        task.map(TaskSpec::containerSpec).stream()
+            .flatMap(container -> texts(container, source))
+            .flatMap(StartDependencies::words)
+            .collect(Collectors.toSet()));
+  }
+
+  /** A database's image also runs its clients and its backups, with another command. */
+  private static Kind kind(ServiceSpec spec) {
+    TaskSpec task = spec.taskTemplate();
+    boolean keepsData =
+        task != null
+            && (spec.writesToStorage() && !LocalVolumes.andPaths(task).isEmpty()
+                || ClusterMount.of(task).stream().anyMatch(ClusterMount::writes));
+    Optional<ContainerSpec> container = Optional.ofNullable(task).map(TaskSpec::containerSpec);
+    String program =
+        container.stream()
+            .flatMap(it -> Stream.concat(list(it.command()), list(it.args())))
+            .findFirst()
+            .orElse("");
+    boolean serves =
+        spec.writesToStorage() || !program.matches("(.*/)?((ba)?sh|sleep|tail|crond?)");
+    String image = spec.image().replaceFirst("@.*", "").replaceAll(".*/|:[^/]*$", "");
+    if (serves && DATABASE_IMAGE.matcher(image).matches()) {
+      return Kind.DATABASE;
+    }
+    return keepsData ? Kind.STATEFUL : Kind.STATELESS;
+  }
+
+  private static Stream<String> texts(ContainerSpec container, Inventory source) {
+    Stream<String> configs =
+        list(container.configs())
+            .flatMap(it -> Stream.ofNullable(source.configs().get(String.valueOf(it.configName()))))
+            .map(
+                it ->
+                    new String(Base64.getDecoder().decode(it.data()), StandardCharsets.ISO_8859_1));
+    Healthcheck check = container.healthcheck();
+    return Stream.of(
+            list(container.command()),
+            list(container.args()),
+            list(container.env()).map(variable -> variable.substring(variable.indexOf('=') + 1)),
+            list(check == null ? null : check.test()),
+            configs)
+        .flatMap(texts -> texts);
+  }
+
+  /** Returns the host names in a text, and their parts, as in {@code tasks.db}. */
+  private static Stream<String> words(String text) {
+    return Stream.of(text.toLowerCase(Locale.ROOT).split("[^a-z0-9_.-]+", -1))
+        .flatMap(word -> Stream.concat(Stream.of(word), Stream.of(word.split("\\.", -1))));
+  }
+
+  private static <T> Stream<T> list(@Nullable List<T> items) {
+    return items == null ? Stream.empty() : items.stream();
+  }
+}
