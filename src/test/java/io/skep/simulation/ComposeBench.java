@@ -35,6 +35,7 @@ final class ComposeBench {
     final List<String> paths = new ArrayList<>();
     final List<FoundContainer> containers = new ArrayList<>();
     final List<BoundPort> listeners = new ArrayList<>();
+    final List<String> networks = new ArrayList<>();
     boolean silent;
     boolean old;
 
@@ -53,7 +54,8 @@ final class ComposeBench {
           containers.stream()
               .filter(it -> query.concerns(it) || query.services().contains(it.service()))
               .toList(),
-          listeners.stream().filter(it -> query.ports().contains(it.port())).toList());
+          listeners.stream().filter(it -> query.ports().contains(it.port())).toList(),
+          networks.stream().filter(query.networks()::contains).toList());
     }
   }
 

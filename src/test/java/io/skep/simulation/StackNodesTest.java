@@ -45,6 +45,16 @@ final class StackNodesTest {
     return assertThat(String.join("\n", bench.plan(services).problems()));
   }
 
+  @Test
+  void aNetworkOfTheHostMustBeWhereTheServiceMayRun() {
+    String web =
+        "web: {image: 'web:1', labels: {io.skep.option.local-networks: 'proxy web'},"
+            + " deploy: {placement: {constraints: ['node.hostname==n1']}}}";
+    bench.on("n2").networks.add("proxy");
+    refusal(web).contains("proxy is neither in the swarm nor on n1", "constrain the service to n2");
+    refusal(web.replace("n1", "n2")).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "n1, s_data",

@@ -52,7 +52,10 @@ record InventoryReader(EngineApi api, boolean local) {
         (local && !query.ports().isEmpty() ? HostListeners.all() : List.<BoundPort>of())
             .stream()
                 .filter(it -> query.ports().contains(it.port()) && !published.contains(it.port()))
-                .toList());
+                .toList(),
+        query.networks().stream()
+            .filter(name -> new EngineNetworks(api).named(name).isPresent())
+            .toList());
   }
 
   private Optional<Inventory.Volume> volume(String name) {

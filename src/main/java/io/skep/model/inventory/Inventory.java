@@ -1,5 +1,6 @@
 package io.skep.model.inventory;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,12 +10,14 @@ import java.util.Optional;
  * @param paths those that exist
  * @param containers those that are no tasks of this node, and those of the services asked for
  * @param listeners the ports at which programs of the host listen, except for its tasks
+ * @param networks those that exist
  */
 public record Inventory(
     List<Volume> volumes,
     List<String> paths,
     List<FoundContainer> containers,
-    List<BoundPort> listeners) {
+    List<BoundPort> listeners,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks) {
   /** With more containers than this, a node refuses to answer, as a part would mislead. */
   public static final int MOST_CONTAINERS = 1_000;
 
@@ -32,6 +35,16 @@ public record Inventory(
     paths = List.copyOf(paths);
     containers = List.copyOf(containers);
     listeners = List.copyOf(listeners);
+    networks = networks == null ? List.of() : List.copyOf(networks);
+  }
+
+  /** One without networks. */
+  public Inventory(
+      List<Volume> volumes,
+      List<String> paths,
+      List<FoundContainer> containers,
+      List<BoundPort> listeners) {
+    this(volumes, paths, containers, listeners, List.of());
   }
 
   /** Returns the volume with this name. */

@@ -1,5 +1,6 @@
 package io.skep.model.inventory;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,13 +14,15 @@ import java.util.stream.Stream;
  * @param ports such as {@code 80/tcp}
  * @param projects Compose projects, by their names or directories
  * @param services the ids of services whose containers are wanted for their anonymous volumes
+ * @param networks names of the engine's own networks
  */
 public record InventoryQuery(
     List<String> volumes,
     List<String> paths,
     List<String> ports,
     List<String> projects,
-    List<String> services) {
+    List<String> services,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks) {
   /** How many volumes and paths one query may have; each is a call to every node's engine. */
   public static final int MOST = 2_000;
 
@@ -30,6 +33,17 @@ public record InventoryQuery(
     ports = sorted(ports);
     projects = sorted(projects);
     services = sorted(services);
+    networks = networks == null ? List.of() : sorted(networks);
+  }
+
+  /** A query for no networks. */
+  public InventoryQuery(
+      List<String> volumes,
+      List<String> paths,
+      List<String> ports,
+      List<String> projects,
+      List<String> services) {
+    this(volumes, paths, ports, projects, services, List.of());
   }
 
   private static List<String> sorted(Collection<String> all) {
@@ -53,12 +67,12 @@ public record InventoryQuery(
 
   /** Whether there is nothing to ask. */
   public boolean asksNothing() {
-    return Stream.of(volumes, paths, ports, projects, services).allMatch(List::isEmpty);
+    return Stream.of(volumes, paths, ports, projects, services, networks).allMatch(List::isEmpty);
   }
 
   /** Returns in words how it exceeds its limit; empty if it does not. */
   public Optional<String> excess() {
-    int count = volumes.size() + paths.size();
+    int count = volumes.size() + paths.size() + networks.size();
     return count > MOST
         ? Optional.of("volumes and host paths: %d (expected: at most %d)".formatted(count, MOST))
         : Optional.empty();

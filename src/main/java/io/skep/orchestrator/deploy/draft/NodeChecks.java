@@ -50,7 +50,8 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
             paths.stream().anyMatch(this::isRelative) ? List.of(origin.directory()) : List.of()),
         steps.stream().flatMap(ForeignContainers::newPorts).map(ForeignContainers::text).toList(),
         needsProject ? projects() : List.of(),
-        steps.stream().filter(AdoptedVolumes::beginsToKeep).map(it -> it.id().value()).toList());
+        steps.stream().filter(AdoptedVolumes::beginsToKeep).map(it -> it.id().value()).toList(),
+        steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList());
   }
 
   /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
@@ -70,6 +71,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     project.check();
     new ForeignContainers(this, nodes, project, remarks).check();
     new MissingStorage(this, nodes, remarks).check();
+    new MissingNetworks(this, nodes, remarks).check();
     List<ServiceStep> adopting =
         draft.changes().services().stream()
             .map(new AdoptedVolumes(nodes, project, remarks)::addTo)
