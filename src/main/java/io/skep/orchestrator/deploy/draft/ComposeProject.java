@@ -53,7 +53,9 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
     }
     List<Placed> own =
         all.stream()
-            .filter(it -> step.name().equals(stack() + "_" + it.container().service()))
+            .filter(
+                it ->
+                    step.name().equals(stack() + "_" + it.container().service().replace('.', '-')))
             .toList();
     // The same project may run on other hosts too, which constraints keep out of the stack.
     Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(plan.spec(step));
