@@ -59,6 +59,10 @@ public final class ComposeFile implements ComposeService.Declarations {
                                 .withArrayProperty("aliases")
                                 .removeIf(alias -> alias.asText().equals(key)));
                 services.set(key, translated.json());
+                if (service.at("/Spec/Labels").has("io.skep.format")) {
+                  // Its stack is read as a Compose file, but these are the finished specs.
+                  document.put("x-skep-format", "stack");
+                }
                 if (translated.needsNewFormat()) {
                   document.put("version", "3.13"); // Only then, as older clients refuse it.
                 }
