@@ -23,8 +23,9 @@ final class Aliases {
     for (Value service : services.entries()) {
       for (String network : networks(service)) {
         holders.put(new Place(network, service.key()), service.key());
-        String container = service.get("container_name").text();
-        if (!container.isEmpty() && !container.equals(service.key())) {
+        String container =
+            service.get("container_name").textOr(project.stack() + "-" + service.key() + "-1");
+        if (!container.equals(service.key())) {
           add(service.key(), new Place(network, container));
         }
       }

@@ -96,7 +96,7 @@ final class Mounts {
     String source = volume.get("source").textOrNull();
     for (String other : List.of("volume", "bind", "tmpfs", "image", "cluster")) {
       if (!other.equals(type) && !volume.get(other).isBlank()) {
-        volume.get(other).ignore("the mount has the type " + type);
+        volume.get(other).ignoreHarmless("the mount has the type " + type);
       }
     }
     Value options = volume.get(type);

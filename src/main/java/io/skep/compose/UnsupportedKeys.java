@@ -17,6 +17,7 @@ final class UnsupportedKeys {
       attach develop: it applies only to docker compose up and watch
       pull_policy pull_refresh_after: each node pulls an image when it needs it
       annotations: use labels
+      selinux: on nodes that enforce SELinux, label the path yourself
       app_protocol: it is only a hint
       cpu_count cpu_percent: it applies only to Windows containers
       """);
@@ -27,7 +28,6 @@ final class UnsupportedKeys {
           """
       build: images are not built; push the image first
       priority: the engine orders the networks of a task
-      selinux: label the path on each node
       """);
 
   /** Keys that a Compose file honours. Stack files may have them, and they have no effect there. */

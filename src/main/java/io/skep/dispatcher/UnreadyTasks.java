@@ -8,7 +8,6 @@ import io.skep.model.spec.ContainerStatus;
 import io.skep.state.SwarmView;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -41,8 +40,10 @@ final class UnreadyTasks {
   /** An update may lead to such a spec, or away from it. */
   private static boolean isOfCompose(SwarmView view, ServiceId id) {
     return view.service(id).stream()
-        .flatMap(each -> Stream.of(each.value().spec(), each.value().previousSpec()))
-        .filter(Objects::nonNull)
+        .flatMap(
+            each ->
+                Stream.concat(
+                    Stream.of(each.value().spec()), Stream.ofNullable(each.value().previousSpec())))
         .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
         .anyMatch(ComposeService::is);
   }

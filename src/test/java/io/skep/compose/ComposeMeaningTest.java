@@ -123,7 +123,8 @@ final class ComposeMeaningTest {
     ComposeStack stack = read(model.formatted("database"));
 
     assertThat(stack.spec().services().getFirst().name()).isEqualTo("shop_my-db");
-    assertThat(service(stack, 0).findPath("Aliases")).isEqualTo(yaml("[my.db, database]"));
+    assertThat(service(stack, 0).findPath("Aliases"))
+        .isEqualTo(yaml("[my.db, shop-my.db-1, database]"));
     assertThat(stack.spec().services().getLast().dependencies())
         .map(Dependency::service)
         .containsExactly("shop_my-db");
@@ -146,7 +147,7 @@ final class ComposeMeaningTest {
         .contains("\"shop_web\":\"10.1.0.2\"");
     assertThat(service(stack, 0).findPath("io.skep.option.ip").asText()).isEqualTo("10.1.0.2");
     assertThat(service(stack, 0).findPath("io.skep.option.local-networks").asText())
-        .isEqualTo("lan@10.2.0.2 web");
+        .isEqualTo("lan@10.2.0.2 web shop-web-1");
   }
 
   @Test
