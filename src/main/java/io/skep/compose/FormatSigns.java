@@ -1,6 +1,10 @@
 package io.skep.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,12 +57,29 @@ public final class FormatSigns {
   /** Returns a key of a service's {@code deploy} that means nothing to Compose. */
   private static Optional<String> swarmKey(JsonNode service) {
     JsonNode deploy = service.path("deploy");
-    return among(deploy, "placement", "update_config", "rollback_config", "endpoint_mode", "labels")
+    return among(deploy, "placement", "update_config", "rollback_config", "endpoint_mode")
+        .or(
+            () ->
+                among(deploy, "labels")
+                    .filter(
+                        _ ->
+                            !areAboutData(
+                                deploy
+                                    .path("labels")
+                                    .propertyStream()
+                                    .map(Map.Entry::getKey)
+                                    .toList())))
         .or(
             () ->
                 among(deploy, "mode")
                     .filter(_ -> !deploy.path("mode").asText().equals("replicated")))
         .map("deploy."::concat);
+  }
+
+  /** Whether these are only labels that a plan advises, which must not change a file's meaning. */
+  static boolean areAboutData(Collection<String> labels) {
+    return !labels.isEmpty()
+        && Set.of(DataHosts.LABEL, DataPolicy.LABEL, AnonymousVolumes.LABEL).containsAll(labels);
   }
 
   /** Whether a text asks for something of the service, node or task, as Swarm's templates do. */

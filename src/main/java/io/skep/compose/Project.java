@@ -28,8 +28,9 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     Value deploy = service.get("deploy");
     return isCompose()
         && deploy.get("mode").text().matches("|replicated")
-        && Stream.of("update_config", "rollback_config", "labels")
-            .allMatch(key -> deploy.get(key).isBlank());
+        && Stream.of("update_config", "rollback_config").allMatch(key -> deploy.get(key).isBlank())
+        && (deploy.get("labels").isBlank()
+            || FormatSigns.areAboutData(deploy.get("labels").mapping().keySet()));
   }
 
   /** Returns the full name of a network, volume, secret or config. */

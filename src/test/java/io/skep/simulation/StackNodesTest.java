@@ -3,16 +3,19 @@ package io.skep.simulation;
 import static io.skep.simulation.ComposeBench.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.compose.ComposeStack;
 import io.skep.model.DeploymentId;
 import io.skep.model.TaskId;
 import io.skep.model.inventory.BoundPort;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.testbed.LocalDaemon;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.AbstractStringAssert;
@@ -139,6 +142,20 @@ final class StackNodesTest {
     bench.stacks.deploy(
         bench.plan(service("db", VOLUME, "deploy: {labels: {io.skep.data.on: n2}}")));
     assertThat(bench.hostsOf("db")).containsExactly("n2");
+  }
+
+  @Test
+  void theLabelsThatAPlanAdvisesLeaveAFileItsMeaning() {
+    assertThat(
+            ComposeStack.of(
+                    "s",
+                    LocalDaemon.json(
+                        """
+                {"compose": {"services": {"db": {"image": "a", "deploy": {"labels": {"io.skep.data.on": "n2"}}}}}}
+                """))
+                .spec()
+                .services())
+        .allMatch(each -> ComposeService.is(each.spec().taskTemplate()));
   }
 
   @Test
