@@ -5,6 +5,7 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.model.OneOff;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.model.stack.StackSpec;
@@ -14,10 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a task the {@link AnonymousVolumes} of its slot. Blocks. */
 record SlotVolumes(Engine engine) {
+  private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
+
   /** Whether the task's slot keeps them. The command of {@code skep run} gets empty ones. */
   static boolean areKept(AssignedTask task) {
     return !OneOff.is(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
@@ -29,7 +33,16 @@ record SlotVolumes(Engine engine) {
       return given;
     }
     List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(given, List.of()));
-    for (String target : engine.imageVolumes(TaskWork.image(task))) {
+    List<String> volumesFrom =
+        CONTAINER
+            .matcher(
+                new SharedContainers(engine)
+                    .resolved(task)
+                    .getOrDefault(ContainerOption.VOLUMES_FROM, ""))
+            .results()
+            .map(container -> container.group(1))
+            .toList();
+    for (String target : engine.imageVolumes(TaskWork.image(task), volumesFrom)) {
       if (target.startsWith("/")
           && mounts.stream().noneMatch(mount -> clean(target).equals(clean(mount.target())))) {
         mounts.add(new Mount("volume", null, target, false, null, null, null, null, null, null));

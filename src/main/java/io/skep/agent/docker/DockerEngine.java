@@ -166,10 +166,16 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public List<String> imageVolumes(String image) {
+  public List<String> imageVolumes(String image, List<String> volumesFrom) {
+    List<String> given =
+        volumesFrom.stream()
+            .flatMap(container -> api.find(path(container, "/json")).stream())
+            .flatMap(found -> found.path("Mounts").findValuesAsText("Destination").stream())
+            .toList();
     return api.find("/images/" + ImageName.familiar(image) + "/json").stream()
         .flatMap(found -> found.at("/Config/Volumes").propertyStream())
         .map(Map.Entry::getKey)
+        .filter(target -> !given.contains(target.replaceFirst("/+$", "")))
         .toList();
   }
 

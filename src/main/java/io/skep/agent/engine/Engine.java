@@ -127,8 +127,12 @@ public interface Engine {
     return new Inventory(List.of(), query.paths(), List.of(), List.of());
   }
 
-  /** Returns the paths that an image declares as volumes; none if the image is not there. */
-  default List<String> imageVolumes(String image) {
+  /**
+   * Returns the paths at which a container gets a new volume because its image declares one.
+   *
+   * @param volumesFrom the containers whose mounts it gets
+   */
+  default List<String> imageVolumes(String image, List<String> volumesFrom) {
     return List.of();
   }
 

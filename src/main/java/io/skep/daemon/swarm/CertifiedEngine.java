@@ -144,8 +144,8 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
-  public List<String> imageVolumes(String image) {
-    return engine.imageVolumes(image);
+  public List<String> imageVolumes(String image, List<String> volumesFrom) {
+    return engine.imageVolumes(image, volumesFrom);
   }
 
   @Override
