@@ -200,7 +200,7 @@ final class StackNodesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"running no", "exited always"})
+  @ValueSource(strings = {"running no", "exited always", "exited on-failure:3"})
   void noServiceBecomesASecondWriter(String state) {
     bench
         .on("n2")

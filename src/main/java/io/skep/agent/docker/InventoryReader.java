@@ -105,14 +105,12 @@ record InventoryReader(EngineApi api, boolean local) {
         isOfProject
             ? labels.path(COMPOSE + "container-number").asText()
             : name.replaceFirst(".*\\.(\\d+)\\.\\w+$", "$1");
-    JsonNode policy = inspected.at("/HostConfig/RestartPolicy");
-    long retries = policy.path("MaximumRetryCount").asLong();
     return new FoundContainer(
         listed.path("Id").asText(),
         name,
         inspected.at("/Config/Image").asText(),
         ContainerReader.named(listed).running(),
-        policy.path("Name").asText().replaceFirst("^$", "no") + (retries > 0 ? ":" + retries : ""),
+        restart(inspected),
         isOfProject ? labels.path(COMPOSE + "project").asText() : "",
         isOfProject ? labels.path(COMPOSE + "project.working_dir").asText() : "",
         labels.path(isOfProject ? COMPOSE + "service" : TaskLabels.SERVICE_ID).asText(),
@@ -131,8 +129,18 @@ record InventoryReader(EngineApi api, boolean local) {
             .toList());
   }
 
+  private static String restart(JsonNode inspected) {
+    String policy = inspected.at("/HostConfig/RestartPolicy/Name").asText();
+    long retries = inspected.at("/HostConfig/RestartPolicy/MaximumRetryCount").asLong();
+    boolean isDone =
+        policy.equals("on-failure")
+            && !inspected.at("/State/Running").asBoolean()
+            && inspected.at("/State/ExitCode").asLong() == 0;
+    return policy.isEmpty() || isDone ? "no" : policy + (retries > 0 ? ":" + retries : "");
+  }
+
   /** Returns the volumes and host paths of a listed container. */
-  static List<FoundContainer.Mounted> mounts(JsonNode listed) {
+  private static List<FoundContainer.Mounted> mounts(JsonNode listed) {
     return listed
         .path("Mounts")
         .valueStream()

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A container on a node.
  *
- * @param restart its restart policy as the engine's client writes it, such as {@code on-failure:3}
+ * @param restart its restart policy as the engine's client writes it, such as {@code on-failure:3};
+ *     {@code no} if it has ended without the failure that this needs
  * @param project its Compose project; empty if it has none
  * @param directory where the files of that project are
  * @param service its service in that project, or the id of a task's service
@@ -48,6 +49,6 @@ public record FoundContainer(
 
   /** Whether it runs, or will when its engine starts the next time. */
   public boolean mayRun() {
-    return running || restart.equals("always");
+    return running || restart.equals("always") || restart.startsWith("on-failure");
   }
 }
