@@ -97,12 +97,11 @@ final class ComposeBench {
   }
 
   Draft plan(String services) {
-    NodeChecks checks =
-        new NodeChecks(
-            stacks.draft(StackBench.USUAL.readAs(format), "one", services),
-            origin,
-            takesOver,
-            hidden);
+    return completed(stacks.draft(StackBench.USUAL.readAs(format), "one", services));
+  }
+
+  Draft completed(Draft draft) {
+    NodeChecks checks = new NodeChecks(draft, origin, takesOver, hidden);
     asked = checks.query();
     Map<NodeId, Inventory> found = new HashMap<>();
     Map<NodeId, String> silent = new HashMap<>();

@@ -11,6 +11,7 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.deploy.Rollout;
 import io.skep.orchestrator.deploy.TakeOverSteps;
+import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,10 +118,21 @@ final class StackTakeOverTest {
     assertThat(bench.stacks.service("web").spec().label(AnonymousVolumes.LABEL))
         .contains("1:/cache=" + ANONYMOUS);
 
-    assertThat(end(bench.stacks.start(bench.stacks.undo(id))).state())
+    assertThat(end(bench.stacks.start(bench.completed(bench.stacks.undo(id)))).state())
         .isEqualTo(DeploymentState.SUCCEEDED);
     assertThat(done)
         .containsExactly("stop s-web-1", "stop s-db-1", "start s-db-1 always", "start s-web-1 no");
+  }
+
+  @Test
+  void anUndoSaysThatTheProjectWasRemoved() {
+    DeploymentId id = bench.stacks.start(bench.plan(FILES));
+    end(id);
+    bench.on("n2").containers.clear();
+    Draft undo = bench.completed(bench.stacks.undo(id));
+    assertThat(undo.warnings())
+        .anyMatch(it -> it.startsWith("container s-db-1 on n2: removed since"));
+    assertThat(undo.changes().starts()).isEmpty();
   }
 
   @ParameterizedTest

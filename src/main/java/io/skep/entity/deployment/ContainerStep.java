@@ -17,6 +17,7 @@ public record ContainerStep(
     String host,
     String id,
     String name,
+    String project,
     String service,
     List<String> needs,
     boolean running,

@@ -105,6 +105,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         nodes.name(placed.node()),
         container.id(),
         container.name(),
+        container.project(),
         step.name(),
         step.dependencies().stream().map(Dependency::service).toList(),
         container.running(),

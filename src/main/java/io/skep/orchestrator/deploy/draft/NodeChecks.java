@@ -29,6 +29,9 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
 
   /** Returns what the nodes must be asked; nothing if the draft is refused anyway. */
   public InventoryQuery query() {
+    if (draft.spec().undoes() != null) {
+      return UndoneTakeOver.query(draft);
+    }
     List<ServiceStep> steps = draft.problems().isEmpty() ? changed() : List.of();
     List<Storage> storage =
         steps.stream()
@@ -60,6 +63,9 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
       return draft;
     }
     NodeFacts nodes = new NodeFacts(draft.view(), answers);
+    if (draft.spec().undoes() != null) {
+      return UndoneTakeOver.completed(draft, nodes);
+    }
     Remarks remarks = new Remarks();
     if (!answers.old().isEmpty()) {
       remarks.refuseIf(
