@@ -121,6 +121,14 @@ final class StackNodesTest {
   }
 
   @Test
+  void noStackFileLeavesTheDataOfCompose() {
+    bench.format = "stack";
+    bench.on("n1").volumes.add(new Inventory.Volume("s_data", false, "s"));
+    refusal(service("db", VOLUME, "deploy: {placement: {constraints: [node.hostname==n3]}}"))
+        .contains("s_data is on n1, and it may run on n3");
+  }
+
+  @Test
   void aGlobalServiceNeedsItsFileOnEachNode() {
     bench.on("n1").has("/srv/s/f");
     refusal(service("db", FILE, "deploy: {mode: global}")).contains("/srv/s/f is not on n2, n3");

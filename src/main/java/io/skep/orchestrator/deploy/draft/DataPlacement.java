@@ -147,7 +147,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
       boolean isClear = candidates.size() == 1 && group.stream().allMatch(this::isSingle);
       if (!isEverywhere && !isClear) {
         remarks.refuseIf(
-            plan.isCompose(),
+            plan.isCompose() || isOfCompose(found),
             who,
             "%s, but it may start on other nodes; %s".formatted(where(found), CHOOSE));
       }
@@ -187,6 +187,13 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     return own.size() == 1 ? own : candidates;
   }
 
+  /** Whether Compose has made one of these volumes, which no reading of the files may leave. */
+  private boolean isOfCompose(List<Storage> found) {
+    return found.stream()
+        .flatMap(each -> having(each).stream().flatMap(id -> volume(id, each).stream()))
+        .anyMatch(volume -> !volume.project().isEmpty());
+  }
+
   private void apart(
       String who,
       List<Storage> found,
@@ -203,7 +210,9 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     // A user who has named the node may know better, unless something must exist there.
     boolean isMeant = isChosen(movers) && found.stream().allMatch(Storage::created);
     remarks.refuseIf(
-        plan.isCompose() && !isMeant && Collections.disjoint(allowed, nodes.answers().old()),
+        (plan.isCompose() || !composed.isEmpty() || isOfCompose(found))
+            && !isMeant
+            && Collections.disjoint(allowed, nodes.answers().old()),
         who,
         "%s, and it %s %s; bring its data together on one node, and constrain it to that, or label it %s=freely to start without them"
             .formatted(
