@@ -336,6 +336,7 @@ final class RoomsTest {
             "api.http.ApiServer",
             "api.http.ClientConnection",
             "api.http.Listener",
+            "api.inventory.NodeInventories",
             "api.network.NetworkRemoval",
             "api.proxy.EngineClient",
             "api.run.RunTask",

@@ -406,8 +406,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(ask.node());
     AgentMessage.Ask question = ask.question();
     if (session == null) {
-      Unable unable = new Unable("its daemon is not connected to the leader");
-      question.replyTo().tell(new DispatcherMessage.Answer(question.id(), unable));
+      question.replyTo().tell(new DispatcherMessage.Answer(question.id(), Unable.NOT_CONNECTED));
     } else {
       session.tell(question);
     }

@@ -43,7 +43,11 @@ public sealed interface AgentAnswer
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
-  record Unable(String reason) implements AgentAnswer {}
+  record Unable(String reason) implements AgentAnswer {
+    /** The leader's answer for a node without a session. */
+    public static final Unable NOT_CONNECTED =
+        new Unable("its daemon is not connected to the leader");
+  }
 
   /** The node has done what it was asked. */
   record Done() implements AgentAnswer {}

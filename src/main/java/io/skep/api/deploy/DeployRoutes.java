@@ -28,8 +28,10 @@ import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.state.SwarmView;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The routes that start a deployment, or show its plan. */
@@ -115,14 +117,25 @@ public final class DeployRoutes {
         .answer(Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter))
         .thenCompose(
             drafted ->
-                new NodeInventories(gate)
-                    .ask(request.principal(), drafted.checks().query())
+                answers(request, drafted)
                     .thenCompose(
                         answers ->
                             threads.answer(
                                 Questions.Kind.PLANS,
                                 request,
                                 () -> forecast(swarm, request, drafted, answers))));
+  }
+
+  /** A dry run that accepts outdated data needs no leader, and so cannot ask the nodes. */
+  private CompletionStage<Inventories> answers(ApiRequest request, Drafted drafted) {
+    return request.isDryRun() && Gate.takesStale(request.headers())
+        ? CompletableFuture.completedStage(
+            new Inventories(
+                Map.of(),
+                drafted.view().nodes().keySet().stream()
+                    .collect(Collectors.toMap(id -> id, _ -> "this plan may be outdated")),
+                Set.of()))
+        : new NodeInventories(gate).ask(request.principal(), drafted.checks().query());
   }
 
   private static Drafted drafted(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {

@@ -20,11 +20,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Asks all nodes what they have. Any manager may; the leader has the sessions. The caller must have
@@ -33,6 +36,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public record NodeInventories(Gate gate) {
   private static final String PATH = InternalRequest.PREFIX + "inventory";
   private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final int RETRIES = 6;
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
   /** By the ids of the nodes; one that is too old to be asked has none. */
   private record Answers(Map<String, AgentAnswer> nodes) {}
@@ -91,19 +97,28 @@ public record NodeInventories(Gate gate) {
                 .filter(node -> node.getValue().value().release().supports(Feature.INVENTORY))
                 .map(
                     node ->
-                        askAgent(node.getKey(), node.getValue().value(), question)
+                        askAgent(node.getKey(), node.getValue().value(), question, RETRIES)
                             .thenAccept(answer -> answers.put(node.getKey().value(), answer))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
   }
 
-  private CompletionStage<AgentAnswer> askAgent(NodeId id, Node node, AgentQuestion question) {
-    return node.isDown()
-        ? CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"))
-        : gate.manager()
-            .agents()
-            .ask(id, question, PATIENCE)
-            .thenApply(answer -> answer.orElse(new AgentAnswer.Unable("it does not answer")));
+  /** A node that is ready may not have found a new leader yet. */
+  private CompletionStage<AgentAnswer> askAgent(
+      NodeId id, Node node, AgentQuestion question, int retries) {
+    if (node.isDown()) {
+      return CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"));
+    }
+    return gate.manager()
+        .agents()
+        .ask(id, question, PATIENCE)
+        .thenCompose(
+            answer ->
+                retries > 0 && answer.equals(Optional.of(AgentAnswer.Unable.NOT_CONNECTED))
+                    ? CompletableFuture.runAsync(() -> {}, SOON)
+                        .thenCompose(_ -> askAgent(id, node, question, retries - 1))
+                    : CompletableFuture.completedStage(
+                        answer.orElse(new AgentAnswer.Unable("it does not answer"))));
   }
 }
