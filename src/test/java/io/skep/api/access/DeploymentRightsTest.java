@@ -89,6 +89,21 @@ final class DeploymentRightsTest {
   }
 
   @Test
+  void aTeamCanNeitherStopAProjectNorClaimItsVolumes() {
+    Answer takeOver =
+        deploy(
+            "alice",
+            "moved",
+            body("eA==", "", "").replace("'message'", "'takeOver':true,'message'"));
+    assertThat(takeOver.status()).isEqualTo(403);
+    assertThat(takeOver.body()).contains("update:container");
+    String label = "'io.skep.volumes.anonymous':'1:/d=%s',".formatted("c".repeat(64));
+    Answer claim = deploy("alice", "moved", body("eA==", label, ""));
+    assertThat(claim.status()).isEqualTo(403);
+    assertThat(claim.body()).contains("use:volume");
+  }
+
+  @Test
   void anotherTeamNeitherSeesNorChangesIt() {
     String id = succeeded(deploy("alice", "mine", body("eA==", "", "")));
     assertThat(swarm.get("bob", ALL).ok().json()).isEmpty();
