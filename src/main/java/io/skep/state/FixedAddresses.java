@@ -3,6 +3,7 @@ package io.skep.state;
 import io.skep.model.NetworkId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import java.util.List;
@@ -27,13 +28,19 @@ public final class FixedAddresses {
   public static Optional<AllocatedAddress> in(
       SharedObjects shared, @Nullable TaskSpec task, NetworkId network) {
     return asked(task).stream()
-        .flatMap(
-            ip ->
-                shared.addresses().of(network).stream()
-                    .flatMap(there -> there.subnets().stream())
-                    .flatMap(subnet -> subnet.reserved(ip).stream()))
+        .flatMap(ip -> subnets(shared, network).flatMap(subnet -> subnet.reserved(ip).stream()))
         .findFirst()
         .map(cidr -> new AllocatedAddress(network, cidr));
+  }
+
+  /** Goes by the spec, as the networks of a plan may have no allocation. */
+  private static Stream<Subnet> subnets(SharedObjects shared, NetworkId id) {
+    return Stream.ofNullable(shared.networks().get(id))
+        .map(network -> network.value().spec())
+        .filter(NetworkSpec::spans)
+        .flatMap(spec -> Stream.ofNullable(spec.pools()))
+        .flatMap(List::stream)
+        .flatMap(pool -> Subnet.of(pool).stream());
   }
 
   /** Returns those that a service has in its networks. */

@@ -6,14 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class OptionRulesTest {
@@ -41,6 +48,40 @@ final class OptionRulesTest {
     assertThat(FormatRules.against(stored, FINISH).orElseThrow().message())
         .contains("options: web (");
     assertThat(FormatRules.against(swarm(3), FINISH)).isEmpty();
+  }
+
+  /** The plan refused the address, as its trial network with IPv6 has no allocation. */
+  @Test
+  void aFixedAddressIsOneThatTheNetworkReserves() {
+    NetworkSpec network =
+        new NetworkSpec(
+            "n",
+            null,
+            "overlay",
+            null,
+            false,
+            false,
+            false,
+            true,
+            null,
+            null,
+            List.of(
+                new IpamPool("10.1.0.0/24", null, null, Map.of("web", "10.1.0.2")),
+                new IpamPool("fd00::/64", null, null, null)),
+            false,
+            null);
+    SwarmView view =
+        swarm(4).apply(logged(2, "network|n", new NetworkEvent.NetworkCreated(network)));
+    Function<String, Optional<Rejection>> verdict =
+        ip ->
+            OptionRules.against(
+                view,
+                ID,
+                null,
+                spec("ip", ip).withNetworks(List.of(new NetworkAttachment("n", null, null))));
+
+    assertThat(verdict.apply("10.1.0.2")).isEmpty();
+    assertThat(verdict.apply("10.1.0.3")).isPresent();
   }
 
   private static String verdict(SwarmView view, ServiceCommand command) {
