@@ -355,6 +355,7 @@ public final class StackDraft {
     List<Task> current =
         SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
     return ComposeService.is(DeclaredSpec.task(service.spec()))
+        && !service.spec().runsToCompletion()
         && !current.isEmpty()
         && current.stream()
             .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE);
