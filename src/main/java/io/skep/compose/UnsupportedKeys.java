@@ -81,8 +81,9 @@ final class UnsupportedKeys {
       value.refuse("no " + key + "; " + remedy);
     } else if (reason != null) {
       value.ignore(reason);
-    } else if (key.equals("pull_policy") && value.text().matches("never|build")) {
-      value.ignore("a registry's image takes the place of a local one with the same name");
+    } else if (key.equals("pull_policy") && !value.text().equals("always")) {
+      value.ignore(
+          "a registry's image takes the place of a local one; name the image by its digest");
     } else if (harmless != null) {
       value.ignoreHarmless(harmless);
     }
