@@ -4,6 +4,8 @@
 . "$sources/cassandra.sh"
 
 default_engine=unix:///var/run/docker.sock
+# After "skep docker-socket enable", that path is Skep's.
+[ "$(readlink /run/docker.sock)" != skep/docker.sock ] || default_engine=unix:///run/docker-engine.sock
 
 step() { printf '\n==> %s\n' "$*"; }
 
