@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # "skep docker-socket": makes /run/docker.sock Skep's, and the engine's again.
 #
 # The engine's settings stay as they are, so it needs no restart, and its packages can be upgraded.
@@ -98,7 +99,7 @@ write_unit() {
 }
 
 write_docker_socket_units() {
-  hook="-\"$home/skep\" docker-socket link"
+  hook="-\"${home:?}/skep\" docker-socket link"
   write_unit skep-docker.socket <<EOF
 [Unit]
 Description=Skep's API at $usual
@@ -118,7 +119,8 @@ ExecStartPost=$hook
 [Install]
 WantedBy=sockets.target
 EOF
-  printf '[Unit]\nRequires=skep-docker.socket\nAfter=skep-docker.socket\n' |
+  # Not Requires: a crash stops the socket, which would then cancel the daemon's restart.
+  printf '[Unit]\nWants=skep-docker.socket\nAfter=skep-docker.socket\n' |
     write_unit skep.service.d/skep-docker-socket.conf
   printf '[Socket]\nExecStartPost=%s\n' "$hook" | write_unit docker.socket.d/skep-docker-socket.conf
   # An engine with -H unix://... makes and deletes the socket itself.

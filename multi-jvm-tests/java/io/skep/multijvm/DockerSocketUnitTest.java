@@ -64,6 +64,12 @@ final class DockerSocketUnitTest {
       systemctl daemon-reload; systemctl enable --now docker
       """;
 
+  private static final String CRASH =
+      """
+      systemctl kill --kill-whom=main -s KILL skep
+      timeout 200 sh -c 'until docker node ls; do sleep 1; done'
+      """;
+
   private Lan lan;
   private SystemdHost host;
 
@@ -136,9 +142,9 @@ final class DockerSocketUnitTest {
             "skep docker-socket enable",
             "systemctl restart skep",
             "systemctl restart docker",
+            CRASH,
             "systemctl stop docker.socket docker; systemctl start docker.socket",
-            "echo docker.io docker.io/restart boolean true | debconf-set-selections;"
-                + " dpkg-reconfigure -f noninteractive docker.io",
+            "dpkg-reconfigure -f noninteractive docker.io; systemctl daemon-reload",
             AS_DOCKER_CE)) {
       ok(step);
       assertSkeps(step);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.model.Principal;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ record Holder(Principal client, @Nullable String role, String credential) {
 
   /** Sets the labels that tell the next daemon whose socket a container has. */
   void label(ObjectNode labels) {
-    labels.remove(Stream.of(TASK, ROLE, CREATOR, CREDENTIAL).toList());
+    labels.remove(List.of(TASK, ROLE, CREATOR, CREDENTIAL));
     if (!client.isTask()) {
       labels.put(CREATOR, client.toString()).put(CREDENTIAL, credential);
       return;
