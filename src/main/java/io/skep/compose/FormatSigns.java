@@ -51,7 +51,12 @@ public final class FormatSigns {
         .or(
             () ->
                 first(model, "services", FormatSigns::usualInSwarm)
-                    .filter(_ -> first(model, "services", FormatSigns::composeKey).isEmpty()));
+                    .filter(_ -> ofCompose(model).isEmpty()));
+  }
+
+  /** Returns a key that only Compose honours. */
+  public static Optional<String> ofCompose(JsonNode model) {
+    return first(model, "services", FormatSigns::composeKey);
   }
 
   /** Returns a key of a service's {@code deploy} that means nothing to Compose. */

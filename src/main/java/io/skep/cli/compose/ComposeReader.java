@@ -109,7 +109,13 @@ final class ComposeReader {
     if (!config.get().succeeded()) {
       return onlyByCompose(config.get().failure(), stack, profiles, settled);
     }
-    JsonNode composed = secondReading(stack, profiles);
+    JsonNode plain = config.get().model(MissingNode.getInstance());
+    // A fault in a Compose file must not turn it into a stack file.
+    boolean needsCompose =
+        settled.isEmpty()
+            && FormatSigns.ofCompose(plain).isPresent()
+            && FormatSigns.ofSwarm(plain).isEmpty();
+    JsonNode composed = secondReading(stack, profiles, needsCompose);
     ObjectNode model = config.get().model(composed);
     ClusterSpecs.restore(survey.volumes(), model);
     String takenBy = compose.isPresent() && !composed.isObject() ? "stack" : "both";
@@ -156,12 +162,16 @@ final class ComposeReader {
     return model;
   }
 
-  private JsonNode secondReading(String stack, List<String> profiles) {
+  private JsonNode secondReading(String stack, List<String> profiles, boolean required)
+      throws IOException {
     try {
       return compose.isPresent()
           ? compose.get().model(stack, profiles, warn)
           : MissingNode.getInstance();
     } catch (IOException e) {
+      if (required) {
+        throw new IOException(e.getMessage() + " (--read-as stack reads the files without it)", e);
+      }
       warn.accept("read as by docker stack deploy, although Compose refuses it: " + e.getMessage());
       return MissingNode.getInstance();
     }

@@ -216,6 +216,7 @@ final class ComposeOptionsTest {
       services: {web: {image: "${TAG:?name a release}"}} | name a release
       services: {web: {image: a, env_file: none.env}} | none.env
       services: [ | yaml
+      services: {web: {image: a, container_name: x}} | --read-as stack
       {services: {web: {image: a, secrets: [k]}}, secrets: {k: {file: none}}} | no such file
       {services: {web: {image: a, secrets: [k]}}, secrets: {k: {environment: K}}} | K is not set
       """)
