@@ -67,7 +67,7 @@ final class NetworkDeclarations {
               }
             });
       } else {
-        requests.put(project.name(network), request(network));
+        requests.put(project.network(network), request(network));
       }
     }
     return List.copyOf(requests.values());
@@ -78,7 +78,7 @@ final class NetworkDeclarations {
       network.get("enable_ipv4").refuse("true; an overlay network always has IPv4");
     }
     return new NetworkRequest(
-        project.name(network),
+        project.network(network),
         driver(network.get("driver")),
         null,
         ipam(network),

@@ -89,7 +89,7 @@ final class Networks {
     String key = network.key();
     used.add(key);
     String name =
-        project.name(
+        project.network(
             key.equals("default") ? declared.get(key) : project.declared("networks", key, network));
     List<String> names = new ArrayList<>(network.get("aliases").texts());
     if (!BUILT_IN.contains(name)) {
@@ -133,7 +133,7 @@ final class Networks {
   private boolean isLocal(String key) {
     return project.isCompose()
         && declared.get(key).get("external").flag()
-        && !project.deployed().swarm().hasNetwork().test(project.name(declared.get(key)));
+        && !project.deployed().swarm().hasNetwork().test(project.network(declared.get(key)));
   }
 
   /** Whether the networks of a service work only while it stays on one node. */

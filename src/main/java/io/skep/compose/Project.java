@@ -43,6 +43,19 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return generated ? scoped(declared.key()) : name.textOr(scoped(declared.key()));
   }
 
+  /**
+   * Returns the full name of a network. One of the swarm cannot have a dot, but one of a host can.
+   */
+  String network(Value declared) {
+    String name = name(declared);
+    String prefix = name.startsWith(scoped("")) ? scoped("") : "";
+    String dashed = prefix + name.substring(prefix.length()).replace('.', '-');
+    return isCompose()
+            && (!declared.get("external").flag() || deployed.swarm().hasNetwork().test(dashed))
+        ? dashed
+        : name;
+  }
+
   /** Returns the declaration that a service refers to. */
   Value declared(String section, String key, Value reference) {
     if (!model.get(section).has(key)) {

@@ -132,6 +132,14 @@ final class ComposeMeaningTest {
   }
 
   @Test
+  void aNetworkWithADotGetsADash() {
+    ComposeStack stack =
+        read("{services: {web: {image: a, networks: {a.b: null}}}, networks: {a.b: {}}}");
+    assertThat(stack.spec().networks().getFirst().name()).isEqualTo("shop_a-b");
+    assertThat(service(stack, 0).findPath("Target").asText()).isEqualTo("shop_a-b");
+  }
+
+  @Test
   void aFixedAddressIsReservedOrLeftToTheHostsNetwork() {
     ComposeStack stack =
         read(
