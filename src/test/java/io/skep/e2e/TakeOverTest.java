@@ -130,4 +130,33 @@ final class TakeOverTest {
       assertNotes("shop_db.1", "open close open close open close open close open");
     }
   }
+
+  /** The first deployment leaves a volume that the engine has named, as release 0.3.0 did. */
+  @Test
+  void aServiceThatBeginsToKeepItsVolumesGoesOnWithThoseItHas(EngineHost host) throws IOException {
+    String stack =
+        """
+        services:
+          db:
+            image: busybox
+            command: [sh, -c, "echo %s >>/d/log; sleep 600"]
+            stop_signal: SIGKILL
+            volumes: [%s]
+            deploy: {labels: {%s}}
+        """;
+    file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      daemon = started;
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      Files.writeString(file, stack.formatted(0, "{type: bind, source: ./none, target: /d}", ""));
+      assertThat(deploy("shop").out()).contains("none is on no node");
+
+      Files.writeString(file, stack.formatted(1, "/d", "io.skep.volumes.anonymous: discard"));
+      deploy("shop").orThrow();
+      Files.writeString(file, stack.formatted(2, "/d", ""));
+      assertThat(deploy("shop").orThrow()).contains("keeps the anonymous volume at /d");
+      assertThat(daemon.docker().lines("exec", "shop_db.1", "cat", "/d/log"))
+          .containsExactly("1", "2");
+    }
+  }
 }
