@@ -5,14 +5,12 @@ import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Sha256;
 import io.skep.model.SlotData;
-import io.skep.model.inventory.Inventory;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,7 +35,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
   /** Returns the steps with the labels that they need. */
   List<ServiceStep> placed(List<ServiceStep> steps) {
     Map<String, NodeId> hosts = new HashMap<>();
-    for (List<ServiceStep> group : groups(steps)) {
+    for (List<ServiceStep> group : data().groups(steps)) {
       List<ServiceStep> movers = group.stream().filter(this::moves).toList();
       if (!movers.isEmpty()) {
         host(group, movers)
@@ -55,59 +53,27 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
         .toList();
   }
 
-  private List<List<ServiceStep>> groups(List<ServiceStep> steps) {
-    List<List<ServiceStep>> groups = new ArrayList<>();
-    for (ServiceStep step : steps) {
-      if (step.action() == ServiceStep.Action.REMOVE
-          || plan.spec(step).isGlobal()
-          || VolumeChecks.isFree(plan.spec(step))) {
-        continue;
-      }
-      List<ServiceStep> joined = new ArrayList<>(List.of(step));
-      for (List<ServiceStep> other : List.copyOf(groups)) {
-        if (plan.isCompose()
-            && other.stream().anyMatch(each -> share(each, step))
-            && !Collections.disjoint(eligible(other), eligible(joined))) {
-          groups.remove(other);
-          joined.addAll(0, other);
-        }
-      }
-      groups.add(joined);
-    }
-    return groups;
-  }
-
-  private boolean share(ServiceStep one, ServiceStep other) {
-    return local(one)
-        .anyMatch(
-            a ->
-                local(other)
-                    .anyMatch(
-                        b ->
-                            (a.writable() || b.writable())
-                                && ((a.source() + "/").startsWith(b.source() + "/")
-                                    || b.source().startsWith(a.source() + "/"))));
-  }
-
   /** Returns the node for the movers; empty if they need none, or if there is a problem. */
   private Optional<NodeId> host(List<ServiceStep> group, List<ServiceStep> movers) {
     String who = movers.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
-    Set<NodeId> eligible = eligible(group);
+    Set<NodeId> eligible = data().eligible(group);
     Set<NodeId> fixed = union(group.stream().map(this::fixed));
     Set<NodeId> candidates = new TreeSet<>(fixed.isEmpty() ? eligible : fixed);
     List<Storage> storage =
         movers.stream()
             .flatMap(
                 step ->
-                    local(step).filter(it -> fixed.isEmpty() || Storage.newIn(step).contains(it)))
+                    data()
+                        .local(step)
+                        .filter(it -> fixed.isEmpty() || Storage.newIn(step).contains(it)))
             .toList();
-    List<Storage> found = storage.stream().filter(each -> !having(each).isEmpty()).toList();
+    List<Storage> found = storage.stream().filter(each -> !data().having(each).isEmpty()).toList();
     Set<NodeId> composed =
         union(
             movers.stream()
                 .filter(step -> step.from() == null)
                 .map(step -> ComposeProject.nodesOf(project.of(step))));
-    found.forEach(each -> candidates.retainAll(having(each)));
+    found.forEach(each -> candidates.retainAll(data().having(each)));
     if (composed.size() == 1 && !isChosen(movers)) {
       candidates.retainAll(composed);
     }
@@ -132,7 +98,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
           ? preferred(candidates, who)
           : Optional.empty();
     }
-    return withData(who, group, storage, eligible, ownOfCompose(found, candidates));
+    return withData(who, group, storage, eligible, data().ownOfCompose(found, candidates));
   }
 
   private Optional<NodeId> withData(
@@ -141,15 +107,15 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
       List<Storage> storage,
       Set<NodeId> eligible,
       Set<NodeId> candidates) {
-    List<Storage> found = storage.stream().filter(each -> !having(each).isEmpty()).toList();
+    List<Storage> found = storage.stream().filter(each -> !data().having(each).isEmpty()).toList();
     boolean isEverywhere = candidates.equals(eligible);
     if (!plan.isCompose() || isSpread(group)) {
       boolean isClear = candidates.size() == 1 && group.stream().allMatch(this::isSingle);
       if (!isEverywhere && !isClear) {
         remarks.refuseIf(
-            plan.isCompose() || isOfCompose(found),
+            plan.isCompose() || data().isOfCompose(found),
             who,
-            "%s, but it may start on other nodes; %s".formatted(where(found), CHOOSE));
+            "%s, but it may start on other nodes; %s".formatted(data().where(found), CHOOSE));
       }
       return isEverywhere || !isClear ? Optional.empty() : preferred(candidates, who);
     }
@@ -162,36 +128,20 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     List<Storage> unclear =
         found.stream()
             .filter(
-                each -> each.writable() && !(each.isPath() && having(each).containsAll(eligible)))
+                each ->
+                    each.writable()
+                        && !(each.isPath() && data().having(each).containsAll(eligible)))
             .toList();
     if (!unclear.isEmpty()) {
       remarks.refuse(
-          who, "%s, and it is not known which has the data; %s".formatted(where(unclear), CHOOSE));
+          who,
+          "%s, and it is not known which has the data; %s"
+              .formatted(data().where(unclear), CHOOSE));
       return Optional.empty();
     }
     return isEverywhere && storage.stream().noneMatch(Storage::writable)
         ? Optional.empty()
         : preferred(candidates, who);
-  }
-
-  /**
-   * Among volumes of the same name, the only one that Compose has created has the project's data.
-   */
-  private Set<NodeId> ownOfCompose(List<Storage> found, Set<NodeId> candidates) {
-    Set<NodeId> own = new TreeSet<>(candidates);
-    own.removeIf(
-        id ->
-            found.stream()
-                .flatMap(it -> volume(id, it).stream())
-                .allMatch(it -> it.project().isEmpty()));
-    return own.size() == 1 ? own : candidates;
-  }
-
-  /** Whether Compose has made one of these volumes, which no reading of the files may leave. */
-  private boolean isOfCompose(List<Storage> found) {
-    return found.stream()
-        .flatMap(each -> having(each).stream().flatMap(id -> volume(id, each).stream()))
-        .anyMatch(volume -> !volume.project().isEmpty());
   }
 
   private void apart(
@@ -201,22 +151,22 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
       Set<NodeId> allowed,
       boolean isFixed,
       List<ServiceStep> movers) {
-    String data =
+    String places =
         Stream.of(
-                where(found),
+                data().where(found),
                 composed.isEmpty() ? "" : "Compose has run it on " + nodes.names(composed))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     // A user who has named the node may know better, unless something must exist there.
     boolean isMeant = isChosen(movers) && found.stream().allMatch(Storage::created);
     remarks.refuseIf(
-        (plan.isCompose() || !composed.isEmpty() || isOfCompose(found))
+        (plan.isCompose() || !composed.isEmpty() || data().isOfCompose(found))
             && !isMeant
             && Collections.disjoint(allowed, nodes.answers().old()),
         who,
         "%s, and it %s %s; bring its data together on one node, and constrain it to that, or label it %s=freely to start without them"
             .formatted(
-                data,
+                places,
                 isFixed ? "belongs on" : "may run on",
                 nodes.names(allowed),
                 DataPolicy.LABEL));
@@ -255,7 +205,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     if (!nodes.view().allows(Feature.DATA_HOSTS)) {
       if (eligible > 1) {
         remarks.refuseIf(
-            plan.isCompose() && local(step).anyMatch(each -> !having(each).isEmpty()),
+            plan.isCompose() && data().local(step).anyMatch(each -> !data().having(each).isEmpty()),
             step.name(),
             "it may start away from its data until the upgrade is finished; constrain it to "
                 + nodes.name(host));
@@ -316,40 +266,8 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
                 it.maxReplicas() > 0 || (it.preferences() != null && !it.preferences().isEmpty()));
   }
 
-  /** Leaves out the volumes that are on a file server, as far as each node knows them. */
-  private Stream<Storage> local(ServiceStep step) {
-    return Storage.of(plan.spec(step)).stream()
-        .filter(Storage::local)
-        .filter(
-            each ->
-                having(each).isEmpty()
-                    || !eligible(List.of(step)).stream()
-                        .filter(nodes.answers().found()::containsKey)
-                        .allMatch(
-                            id -> volume(id, each).filter(Inventory.Volume::remote).isPresent()));
-  }
-
-  private Optional<Inventory.Volume> volume(NodeId node, Storage storage) {
-    return Optional.ofNullable(nodes.answers().found().get(node))
-        .flatMap(it -> it.volume(storage.source()));
-  }
-
-  private Set<NodeId> having(Storage storage) {
-    return nodes.answers().nodesWith(storage.source());
-  }
-
-  private String where(List<Storage> found) {
-    return NodeFacts.some(
-        found.stream()
-            .map(it -> it.words() + " is on " + nodes.names(having(it)))
-            .distinct()
-            .toList());
-  }
-
-  private Set<NodeId> eligible(List<ServiceStep> group) {
-    Set<NodeId> all = new TreeSet<>(nodes.view().nodes().keySet());
-    group.forEach(step -> all.retainAll(nodes.eligible(plan.spec(step))));
-    return all;
+  private FoundData data() {
+    return new FoundData(plan, nodes);
   }
 
   private static Set<NodeId> union(Stream<Set<NodeId>> sets) {
