@@ -12,6 +12,7 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,12 @@ final class TakeOverTest {
       daemon = started;
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       Files.writeString(file, stack.formatted(0, "{type: bind, source: ./none, target: /d}", ""));
-      assertThat(deploy("shop").out()).contains("none is on no node");
+      host.docker().ok("network", "create", "--subnet", "10.55.0.0/16", "old");
+      Files.writeString(
+          file,
+          "networks: {default: {ipam: {config: [{subnet: 10.55.1.0/24}]}}}",
+          StandardOpenOption.APPEND);
+      assertThat(deploy("shop").out()).contains("none is on no node", "10.55.1.0/24 is in use");
 
       Files.writeString(file, stack.formatted(1, "/d", "io.skep.volumes.anonymous: discard"));
       deploy("shop").orThrow();

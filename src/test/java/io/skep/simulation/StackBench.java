@@ -72,6 +72,7 @@ final class StackBench {
 
   boolean prunes = true;
   String moreVolumes = "";
+  String networks = "";
   final SimulatedSwarm swarm;
   final Map<String, StackOptions.Resolved> resolved = new HashMap<>();
   private final StackLaws laws = new StackLaws();
@@ -142,10 +143,11 @@ final class StackBench {
    */
   Draft draft(DeploymentSpec spec, String config, String services) {
     String model =
-        "readAs: '%s'\ncompose:\n  x-skep-format: stack\n  volumes: {data: {name: s_data}%s}\n  configs: {c: {content: %s}}\n  services:\n%s"
+        "readAs: '%s'\ncompose:\n  x-skep-format: stack\n  volumes: {data: {name: s_data}%s}\n  networks: {%s}\n  configs: {c: {content: %s}}\n  services:\n%s"
             .formatted(
                 spec.format() == null ? "" : spec.format(),
                 moreVolumes,
+                networks,
                 config,
                 services.indent(4));
     try {

@@ -135,6 +135,16 @@ final class StackTakeOverTest {
     assertThat(undo.changes().starts()).isEmpty();
   }
 
+  @Test
+  void theProjectsOwnSubnetIsRefusedBeforeAnythingStops() {
+    bench.stacks.networks = "default: {ipam: {config: [{subnet: 10.55.1.0/24}]}}";
+    bench.on("n2").networks.add("10.55.1.0/24");
+    assertThat(bench.plan(FILES).problems())
+        .singleElement()
+        .asString()
+        .contains("10.55.1.0/24 is in use by a network of the engine on n2", "stop the project");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
   void afterACancelAtAnyMomentTheProjectRunsAgain(int seconds) {

@@ -10,6 +10,7 @@ import io.skep.model.inventory.BoundPort;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.spec.IpBlock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -54,8 +55,19 @@ record InventoryReader(EngineApi api, boolean local) {
                 .filter(it -> query.ports().contains(it.port()) && !published.contains(it.port()))
                 .toList(),
         query.networks().stream()
-            .filter(name -> new EngineNetworks(api).named(name).isPresent())
+            .filter(
+                it ->
+                    it.contains("/") ? isInUse(it) : new EngineNetworks(api).named(it).isPresent())
             .toList());
+  }
+
+  /** The networks that were made for the swarm give way by themselves. */
+  private boolean isInUse(String subnet) {
+    return api.get("/networks", QueryString.NONE)
+        .valueStream()
+        .filter(it -> !it.path("ConfigOnly").asBoolean() && EngineNetworks.swarmId(it).isEmpty())
+        .flatMap(it -> it.at("/IPAM/Config").findValuesAsText("Subnet").stream())
+        .anyMatch(theirs -> IpBlock.overlap(subnet, theirs));
   }
 
   private Optional<Inventory.Volume> volume(String name) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param paths those that exist
  * @param containers those that are no tasks of this node, and those of the services asked for
  * @param listeners the ports at which programs of the host listen, except for its tasks
- * @param networks those that exist
+ * @param networks those that exist, and the subnets that are in use
  */
 public record Inventory(
     List<Volume> volumes,

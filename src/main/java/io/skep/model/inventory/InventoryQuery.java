@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param ports such as {@code 80/tcp}
  * @param projects Compose projects, by their names or directories
  * @param services the ids of services whose containers are wanted for their anonymous volumes
- * @param networks names of the engine's own networks
+ * @param networks names of the engine's own networks, or subnets that these may overlap
  */
 public record InventoryQuery(
     List<String> volumes,

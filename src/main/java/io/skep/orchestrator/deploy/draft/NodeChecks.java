@@ -54,7 +54,12 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
         steps.stream().flatMap(ForeignContainers::newPorts).map(ForeignContainers::text).toList(),
         needsProject ? projects() : List.of(),
         steps.stream().filter(AdoptedVolumes::beginsToKeep).map(it -> it.id().value()).toList(),
-        steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList());
+        both(
+            steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList(),
+            draft.changes().networks().stream()
+                .filter(_ -> !steps.isEmpty())
+                .flatMap(ForeignNetworks::subnets)
+                .toList()));
   }
 
   /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
@@ -76,6 +81,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     ComposeProject project = ComposeProject.found(this, nodes, remarks);
     project.check();
     new ForeignContainers(this, nodes, project, remarks).check();
+    new ForeignNetworks(this, nodes, project, remarks).check();
     new MissingStorage(this, nodes, remarks).check();
     new MissingNetworks(this, nodes, remarks).check();
     List<ServiceStep> adopting =

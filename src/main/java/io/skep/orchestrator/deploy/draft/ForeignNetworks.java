@@ -1,0 +1,50 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.StackChanges.NewNetwork;
+import io.skep.model.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Finds the networks of the engines that have a subnet of a new network, as that of a Compose
+ * project does. No task of the new one can start on their nodes.
+ */
+record ForeignNetworks(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
+  /** Returns the subnets that the files give a network. */
+  static Stream<String> subnets(NewNetwork network) {
+    return Stream.ofNullable(network.spec().pools())
+        .flatMap(List::stream)
+        .flatMap(pool -> Stream.<String>ofNullable(pool.subnet()));
+  }
+
+  /** Adds the findings. */
+  void check() {
+    for (NewNetwork network : plan.draft().changes().networks()) {
+      subnets(network).forEach(subnet -> check(network.object().words(), subnet));
+    }
+  }
+
+  private void check(String subject, String subnet) {
+    List<NodeId> hosts =
+        nodes.answers().found().entrySet().stream()
+            .filter(each -> each.getValue().networks().contains(subnet))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (hosts.isEmpty()) {
+      return;
+    }
+    boolean isOfProject = !Collections.disjoint(hosts, ComposeProject.nodesOf(project.all()));
+    remarks.refuseIf(
+        isOfProject || (plan.isCompose() && hosts.containsAll(nodes.answers().found().keySet())),
+        subject,
+        "its subnet %s is in use by a network of the engine on %s; choose another, or %s"
+            .formatted(
+                subnet,
+                nodes.names(hosts),
+                isOfProject
+                    ? "stop the project and remove only that network, then deploy with --take-over"
+                    : "remove that network"));
+  }
+}
