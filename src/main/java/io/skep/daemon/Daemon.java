@@ -311,9 +311,7 @@ public final class Daemon implements AutoCloseable {
     NativeRoutes.add(routes, host, keyMemory, readers);
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
-    Doctor doctor =
-        new Doctor(
-            options.settings().warnings(), options.dataDir(), options.engine().toString(), readers);
+    Doctor doctor = new Doctor(options.settings().warnings(), options.dataDir(), readers);
     new DoctorRoute(
             doctor,
             health,

@@ -164,7 +164,7 @@ final class ServiceImport {
     Optional<String> renamed = ServiceCopy.renamedData(copy);
     if (renamed.isPresent()) {
       return Optional.of(
-          "%s would be empty, as its name has an ID that changes: give it a fixed name"
+          "%s would be empty, as its name has an ID that changes: move its data to one with a fixed name"
               .formatted(renamed.get()));
     }
     if (named().contains(name)) {

@@ -65,7 +65,7 @@ public enum Feature {
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),
   START_AFTER(4, "label io.skep.start-after"),
-  MIGRATION(4, "skep migrate finish", "only upgraded nodes are asked");
+  MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
 
   private final int format;
   private final String title;

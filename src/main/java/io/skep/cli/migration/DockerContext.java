@@ -21,8 +21,8 @@ record DockerContext(URI skep, Progress progress) {
             .execute("--host", skep.toString());
     progress.say(
         exit == 0
-            ? "docker now uses Skep; other users run 'skep context'"
-            : "warning: docker does not use Skep yet; run 'skep context'");
+            ? "The command 'docker' now uses Skep; other users run 'skep context'"
+            : "warning: the command 'docker' does not use Skep yet; run 'skep context'");
   }
 
   /** Takes that back; does nothing without a {@code docker} command. */

@@ -1,7 +1,6 @@
 package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
@@ -34,6 +33,7 @@ record EngineMembership(ApiClient engine, Path root, Path kept, Progress progres
   /** The grace of tasks that Docker Swarm could not stop. Their own is not known on a worker. */
   private static final int GRACE_SECONDS = 45;
 
+  private static final int ATTEMPTS = 3;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** Returns the section {@code Swarm} of the engine's info. */
@@ -195,21 +195,67 @@ record EngineMembership(ApiClient engine, Path root, Path kept, Progress progres
   }
 
   /**
-   * Puts the directory back, and has the engine load it. A manager only becomes active once most
-   * managers are back, and a worker once there is a leader; the engine keeps trying.
+   * Has the engine load the kept directory, and waits until it is its former node. A manager needs
+   * most managers for that, and a worker needs a leader.
    */
   void resume(HostRecord host) throws IOException {
-    if (isInSwarm()) {
-      return;
+    List<String> managers = host.membership().path("RemoteManagers").findValuesAsText("Addr");
+    for (int attempt = 1; !isActive(); attempt++) {
+      CompletableFuture<String> answer = CompletableFuture.completedFuture("");
+      if (!isInSwarm()) {
+        // An engine that meets Skep in place of a manager gives up, and deletes its directory.
+        progress.require(Progress.NO_LIMIT, () -> stillInSkep(managers));
+        answer = load(host, managers);
+      }
+      CompletableFuture<String> asked = answer;
+      progress.require(
+          Progress.NO_LIMIT,
+          () ->
+              isActive() || (asked.isDone() && !isInSwarm())
+                  ? List.of()
+                  : List.of(waitingFor(host)));
+      if (!isInSwarm() && attempt == ATTEMPTS) {
+        throw new CommandFailed("the engine does not return to Docker Swarm: " + asked.join());
+      }
     }
+    String node = host.membership().path("NodeID").asText();
+    if (!info().path("NodeID").asText().equals(node)) {
+      throw new CommandFailed(
+          "the engine is in a swarm as another node (expected: in none, or node " + node + ")");
+    }
+  }
+
+  private boolean isActive() {
+    return info().path("LocalNodeState").asText().equals("active");
+  }
+
+  private String waitingFor(HostRecord host) {
+    return info().path("LocalNodeState").asText().equals("locked")
+        ? "'docker swarm unlock' on this host, with Docker Swarm's key"
+        : "Docker Swarm's leader"
+            + (host.membership().path("RemoteManagers").size() > 1 || !host.isManager()
+                ? "; each manager needs 'skep migrate back'"
+                : "");
+  }
+
+  private static List<String> stillInSkep(List<String> managers) {
+    return managers.stream()
+        .map(ControlPort::at)
+        .filter(port -> port.rootOfSkep().isPresent())
+        .map(port -> "'skep migrate back' on " + port.host())
+        .toList();
+  }
+
+  /** Puts the directory back; returns the engine's refusal, which may take long. */
+  private CompletableFuture<String> load(HostRecord host, List<String> managers)
+      throws IOException {
     if (!isWhole(live())) {
       copy(saved(), live());
     }
     JsonNode spec = host.membership().at("/Cluster/Spec");
     if (spec.at("/EncryptionConfig/AutoLockManagers").asBoolean()) {
       throw new CommandFailed(
-          "Docker Swarm's state is back, but locked. Restart the engine, run 'docker swarm unlock'"
-              + " with its old key, and run this command again");
+          "Docker Swarm's state is back, but locked. Restart the engine, and run this again");
     }
     ObjectNode request = addresses();
     if (host.isManager()) {
@@ -220,19 +266,11 @@ record EngineMembership(ApiClient engine, Path root, Path kept, Progress progres
           .withObject("/Spec/CAConfig")
           .put("ForceRotate", spec.at("/CAConfig/ForceRotate").asLong());
     } else {
-      ArrayNode managers = request.putArray("RemoteAddrs");
-      host.membership().path("RemoteManagers").findValuesAsText("Addr").forEach(managers::add);
+      managers.forEach(request.putArray("RemoteAddrs")::add);
     }
     String path = host.isManager() ? "/swarm/init" : "/swarm/join";
-    CompletableFuture<String> refusal =
-        CompletableFuture.supplyAsync(
-            () -> tryTo(Method.POST, path, request.toString()), Thread::startVirtualThread);
-    Progress.pause(Duration.ofSeconds(1));
-    progress.require(
-        LIMIT, () -> refusal.isDone() || isInSwarm() ? List.of() : List.of("the engine"));
-    if (!isInSwarm()) {
-      throw new CommandFailed("the engine does not return to Docker Swarm: " + refusal.join());
-    }
+    return CompletableFuture.supplyAsync(
+        () -> tryTo(Method.POST, path, request.toString()), Thread::startVirtualThread);
   }
 
   /** A manager that has joined may have left the choice of its address to the engine. */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "back",
     description = {
       "On each host: leave Skep, and return to Docker Swarm as it was before the move.",
-      "The manager that moved first waits for the other hosts, and then starts the tasks."
+      "The commands wait for each other, and that on the first manager starts the tasks."
     })
 final class MigrateBackCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
@@ -53,6 +53,9 @@ final class MigrateBackCommand implements Callable<Integer> {
       throw new CommandFailed(
           "there is no way back on this host: it has not moved, or the migration is finished");
     }
+    if (options.hasEngineMoved()) {
+      throw new CommandFailed("/run/docker.sock is Skep's; run 'skep docker-socket disable' first");
+    }
     if (found.isPresent() && found.get().stage() != Stage.PLANNED) {
       result.set("incomplete", ApiClient.JSON.valueToTree(comeBack(host, found.get())));
     } else {
@@ -75,8 +78,8 @@ final class MigrateBackCommand implements Callable<Integer> {
     }
     host.docker().requireWayBack();
     record = leaveSkep(host, record);
-    host.docker().resume(record);
     host.context().useEngine();
+    host.docker().resume(record);
     Map<String, String> incomplete = Map.of();
     if (saved.isPresent()) {
       swarm.awaitNodes(
@@ -94,7 +97,7 @@ final class MigrateBackCommand implements Callable<Integer> {
         .say(
             saved.isPresent()
                 ? "Docker Swarm runs again"
-                : "This host is back; its tasks start once the first manager is back too");
+                : "This host is back; its tasks start once all hosts are");
     return incomplete;
   }
 

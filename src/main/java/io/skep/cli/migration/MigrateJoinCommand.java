@@ -44,11 +44,11 @@ final class MigrateJoinCommand implements Callable<Integer> {
                 () ->
                     new CommandFailed(
                         "--token is no join token (expected: that of the plan, SWMTKN-1-...)"));
-    FirstManager manager = FirstManager.at(address);
+    ControlPort manager = ControlPort.at(address);
     return options.run(spec, host -> join(host, manager, parsed));
   }
 
-  private void join(MovingHost host, FirstManager manager, JoinToken parsed) throws IOException {
+  private void join(MovingHost host, ControlPort manager, JoinToken parsed) throws IOException {
     Optional<HostRecord> begun =
         host.folder().read().filter(it -> it.stage() != Stage.PLANNED).map(MovingHost::forward);
     if (begun.filter(HostRecord::movesFirst).isPresent()) {
@@ -63,7 +63,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
   }
 
   /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */
-  private static HostRecord await(MovingHost host, FirstManager manager, JoinToken token)
+  private static HostRecord await(MovingHost host, ControlPort manager, JoinToken token)
       throws IOException {
     host.skep().requireFree();
     if (!host.docker().isInSwarm()) {

@@ -8,6 +8,7 @@ import io.skep.cli.output.Terminal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import picocli.CommandLine.Mixin;
@@ -16,13 +17,18 @@ import picocli.CommandLine.Option;
 
 /** The options of all steps of a migration, and what a step runs in. */
 final class MigrationOptions {
+  private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
+
+  /** Where the engine listens after {@code skep docker-socket enable}. */
+  private static final Path MOVED_ENGINE = Path.of("/run/docker-engine.sock");
+
   @Mixin final ApiClientOptions api = new ApiClientOptions();
 
   @Option(
       names = "--engine",
       paramLabel = "URI",
       description = "the socket of this host's Docker Engine (default: ${DEFAULT-VALUE})")
-  String engine = "unix:///var/run/docker.sock";
+  String engine = USUAL_ENGINE;
 
   @Option(
       names = "--data-dir",
@@ -38,7 +44,7 @@ final class MigrationOptions {
   /** Runs a step while no other one runs on this host. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
     ApiClientOptions ofEngine = new ApiClientOptions();
-    ofEngine.host = engine;
+    ofEngine.host = hasEngineMoved() ? MOVED_ENGINE.toString() : engine;
     MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
     Progress progress =
         new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
@@ -60,6 +66,13 @@ final class MigrationOptions {
     } catch (IOException e) {
       throw new CommandFailed(e + ". Run this command again to go on");
     }
+  }
+
+  /** Whether the engine's usual socket is Skep's. */
+  boolean hasEngineMoved() {
+    return engine.equals(USUAL_ENGINE)
+        && Files.exists(MOVED_ENGINE)
+        && Files.isSymbolicLink(Path.of("/run/docker.sock"));
   }
 
   private JsonNode engineInfo(ApiClient docker) {

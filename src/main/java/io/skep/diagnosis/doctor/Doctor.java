@@ -19,10 +19,9 @@ import java.util.concurrent.Executor;
  * Adds to the parts of the health check what does not stop this node yet, but needs an operator.
  *
  * @param warnings about the settings
- * @param engineAddress as {@code docker -H} takes it
  * @param threads must allow blocking
  */
-public record Doctor(List<String> warnings, Path dataDir, String engineAddress, Executor threads) {
+public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
 
   /** Asks the engine about itself; blocks. */
   public interface EngineSource {
@@ -117,10 +116,8 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
       if (engine.inSwarm()) {
         return Check.warning(
             "engine",
-            "The engine is itself in a Docker swarm, which uses the same ports. See \"skep"
-                + " import-swarm\", then run \"docker -H "
-                + engineAddress
-                + " swarm leave\".");
+            "The engine is itself in a Docker swarm, which uses the same ports. To move that"
+                + " swarm to Skep, run \"skep migrate plan\" on one of its managers.");
       }
       Check space =
           engine.directories().stream()

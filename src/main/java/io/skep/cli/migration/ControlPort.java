@@ -9,22 +9,24 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The control port of the manager that moves first, as the other hosts see it. */
-record FirstManager(String host, int port) {
+/** The control port of a manager, on which Docker Swarm or Skep may answer. */
+record ControlPort(String host, int port) {
   private static final int CONTROL_PORT = 2377;
   private static final int PATIENCE_MILLIS = 3000;
   private static final int LARGEST_ANSWER = 64 * 1024;
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?");
 
-  static FirstManager at(String address) {
+  static ControlPort at(String address) {
     try {
       URI uri = URI.create("tcp://" + address);
       if (uri.getHost() != null && uri.getPath().isEmpty() && uri.getPort() < 0xffff) {
-        return new FirstManager(uri.getHost(), uri.getPort() < 0 ? CONTROL_PORT : uri.getPort());
+        return new ControlPort(uri.getHost(), uri.getPort() < 0 ? CONTROL_PORT : uri.getPort());
       }
     } catch (IllegalArgumentException expected) {
       // The same message serves.
@@ -34,6 +36,11 @@ record FirstManager(String host, int port) {
 
   /** Whether Skep answers there for the swarm of this token. Nothing secret is sent. */
   boolean runsSkep(JoinToken token) {
+    return rootOfSkep().filter(token::fits).isPresent();
+  }
+
+  /** Returns the root certificate of the swarm; empty unless Skep answers. */
+  Optional<String> rootOfSkep() {
     try (Socket plain = connect(port);
         Socket tls =
             JoinTrust.unverified().getSocketFactory().createSocket(plain, host, port, true)) {
@@ -43,9 +50,9 @@ record FirstManager(String host, int port) {
           CERTIFICATE.matcher(
               new String(
                   tls.getInputStream().readNBytes(LARGEST_ANSWER), StandardCharsets.US_ASCII));
-      return root.find() && token.fits(root.group());
+      return root.results().findFirst().map(MatchResult::group);
     } catch (IOException e) {
-      return false;
+      return Optional.empty();
     }
   }
 
