@@ -1,0 +1,100 @@
+package io.skep.migration;
+
+import static io.skep.migration.OldSwarm.WHOLE;
+import static io.skep.migration.OldSwarm.replicas;
+import static io.skep.migration.OldSwarm.volume;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.model.spec.PayloadSpec;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What would be lost is refused before anything stops, and the way back finds the data. */
+final class MigrationPlanTest {
+  private static final Set<String> ALL_BACK = Set.of("idm1", "idw1", "idw2");
+
+  private final OldSwarm old = new OldSwarm();
+
+  private MigrationPlan plan() {
+    return MigrationPlan.of(old.source, Set.of("known"), WHOLE);
+  }
+
+  @Test
+  void oneRunShowsAllRefusals() {
+    old.source.nodes().add(OldSwarm.node("w1", false));
+    old.source
+        .nodes()
+        .add(new Inventory.Node("x", "win", false, Map.of(), "active", "", "windows"));
+    old.source.secrets().put("known", new PayloadSpec("known", null, null, null));
+    old.source.secrets().put("lost", new PayloadSpec("lost", null, null, null));
+    old.add("perNode", "app", volume("d-{{.Node.ID}}"), "1@w1:running");
+    old.addWith(
+        "odd",
+        "app",
+        "'Secrets':[{'SecretID':'1','SecretName':'lost','File':{'Name':'a'}}]",
+        "{'Labels':{'io.skep.cron':'often'}}");
+    assertThat(plan().refusals())
+        .satisfiesExactlyInAnyOrder(
+            it -> assertThat(it).startsWith("2 hosts are called w1"),
+            it -> assertThat(it).startsWith("host win runs windows"),
+            it -> assertThat(it).contains("not saved: lost."),
+            it -> assertThat(it).startsWith("service odd: ").contains("io.skep.cron"),
+            it -> assertThat(it).startsWith("service perNode: d-{{.Node.ID}} would be empty"));
+  }
+
+  @Test
+  void anEarlierNodeOfAHostIsNoObstacle() {
+    old.source.nodes().add(OldSwarm.node("w1", true));
+    old.source.nodes().add(OldSwarm.node("w9", true));
+    assertThat(plan().refusals()).isEmpty();
+    assertThat(plan().warnings()).singleElement().asString().endsWith("has moved: w9");
+  }
+
+  @Test
+  void whatHasRunOnceDoesNotRunAgain() {
+    String once = "'TaskTemplate':{'RestartPolicy':{'Condition':'none'}}";
+    old.addWith("seed", "app", "", "{" + once + "}", "1@w1:complete");
+    old.addWith("prune", "app", "", "{'Mode':{'Global':{}}," + once + "}", "0@w1:complete");
+    old.addWith("busy", "app", "", "{" + once + "}", "1@w1:running");
+    assertThat(old.copy("seed").replicas()).contains(0L);
+    assertThat(old.copy("busy").replicas()).contains(1L);
+    assertThat(plan().warnings()).singleElement().asString().endsWith("runs one: prune");
+  }
+
+  @Test
+  void theWayBackFillsOneSlotAfterTheOtherOnItsNode() {
+    old.add("db", "app", volume("data"), "1@w2:running");
+    old.addWith(
+        "kv",
+        "app",
+        volume("d{{.Task.Slot}}"),
+        replicas(4),
+        "1@w1:running",
+        "2@w2:running",
+        "3@w2:running",
+        "4@w1:running");
+    old.add("web", "app", "", "1@w1:running");
+    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, ALL_BACK);
+    assertThat(plan.rounds())
+        .map(round -> round.node() + round.replicas())
+        .containsExactly("idw2{db=1}", "idw1{kv=1}", "idw2{kv=3}", "idw1{kv=4}");
+    assertThat(plan.replicas()).isEqualTo(Map.of("db", 1L, "kv", 4L));
+    assertThat(plan.incomplete()).isEmpty();
+  }
+
+  @Test
+  void theWayBackStartsNoSlotThatItCannotPutBesideItsData() {
+    old.add("db", "app", volume("data"), "1@w2:running");
+    old.addWith(
+        "gap", "app", volume("d{{.Task.Slot}}"), replicas(2), "1@w1:running", "3@m1:running");
+    old.addWith("same", "app", volume("d"), replicas(2), "1@w1:running", "3@m1:running");
+    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, Set.of("idm1", "idw1"));
+    assertThat(plan.replicas()).isEqualTo(Map.of("db", 0L, "gap", 1L, "same", 2L));
+    assertThat(plan.incomplete())
+        .isEqualTo(
+            Map.of(
+                "db", "slot 1 has its data on w2, which is down",
+                "gap", "slot 3 has its data on m1, but Docker Swarm would fill slot 2 first"));
+  }
+}
