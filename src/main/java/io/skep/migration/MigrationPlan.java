@@ -1,7 +1,10 @@
 package io.skep.migration;
 
+import com.typesafe.config.ConfigFactory;
 import io.skep.migration.ImportStep.Action;
 import io.skep.model.EntityKind;
+import io.skep.model.limit.Limits;
+import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
  * @param refusals what would be lost or would not start, each with its remedy
  */
 public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<String> refusals) {
+  /** The daemon's heap is not known here, so none is taken to be too small. */
+  private static final Limits DEFAULT_LIMITS = Limits.of(ConfigFactory.empty(), 1L << 40);
 
   /**
    * Makes the plan.
@@ -171,6 +176,15 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                         .filter(it -> it.containsKey("encrypted"))
                         .isPresent())
             .map(Map.Entry::getKey));
+    source
+        .services()
+        .forEach(
+            (name, service) ->
+                ServiceLimits.check(DEFAULT_LIMITS, null, service.spec())
+                    .ifPresent(
+                        it ->
+                            warnings.add(
+                                "Raise a limit for service " + name + " first: " + it.message())));
     if (source.nodesUp().stream().filter(Inventory.Node::manages).count() > 1) {
       warnings.add("The managers must also reach each other at TCP port 2378");
     }

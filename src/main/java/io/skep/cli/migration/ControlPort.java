@@ -6,6 +6,7 @@ import io.skep.cli.client.CommandFailed;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,17 @@ record ControlPort(String host, int port) {
       throw new CommandFailed(
           "cannot reach %s:%d (%s). Managers need this TCP port of each other; open it first"
               .formatted(host, port + 1, e.getMessage()));
+    }
+  }
+
+  /** Fails if another program on this host has that port. */
+  void requireFreeRaftPort() {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(new InetSocketAddress(host, port + 1));
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "cannot listen on TCP port %d (%s), which a manager needs"
+              .formatted(port + 1, e.getMessage()));
     }
   }
 

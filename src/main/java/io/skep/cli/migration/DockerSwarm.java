@@ -3,7 +3,6 @@ package io.skep.cli.migration;
 import io.skep.cli.client.ApiClient;
 import io.skep.migration.Inventory;
 import io.skep.migration.ReturnPlan;
-import io.skep.migration.SavedSwarm;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import java.time.Duration;

@@ -41,10 +41,6 @@ record HostRecord(
     return new HostRecord(stage, file, membership, others);
   }
 
-  boolean isManager() {
-    return membership.path("ControlAvailable").asBoolean();
-  }
-
   boolean movesFirst() {
     return !file.isEmpty();
   }

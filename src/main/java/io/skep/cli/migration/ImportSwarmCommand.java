@@ -8,7 +8,6 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
-import io.skep.migration.SavedSwarm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
-import io.skep.migration.SavedSwarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +75,7 @@ final class MigrateBackCommand implements Callable<Integer> {
       host.progress().say("Docker Swarm runs as before");
       return Map.of();
     }
-    host.docker().requireWayBack();
+    host.docker().directory().requireWhole();
     record = leaveSkep(host, record);
     host.context().useEngine();
     host.docker().resume(record);
@@ -143,18 +142,15 @@ final class MigrateBackCommand implements Callable<Integer> {
           .await(
               Duration.ofSeconds(15),
               () -> {
-                new WaitingHosts(host.engine()).removeNetwork();
+                new WaitingHosts(host.engine()).removeNetworks();
                 return List.of();
               })
           .ifPresent(
               _ ->
                   host.progress()
-                      .say(
-                          "The network "
-                              + WaitingHosts.NETWORK
-                              + " is left; remove it when you like"));
+                      .say("A network skep-migration-* is left; remove it when you like"));
     }
     host.folder().delete();
-    host.docker().dropLinks();
+    host.docker().directory().dropLinks();
   }
 }

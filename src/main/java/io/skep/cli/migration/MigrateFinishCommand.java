@@ -5,7 +5,6 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.migration.Inventory;
-import io.skep.migration.SavedSwarm;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.StartAfter;
 import java.io.IOException;
@@ -56,7 +55,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
         yes, host.progress(), "This ends the way back to Docker Swarm on all hosts.");
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
-    host.docker().dropLinks();
+    host.docker().directory().dropLinks();
     JsonNode answer = skep.post("/skep/v1/migration/finish", ApiClient.JSON.createObjectNode());
     host.folder().delete();
     List<String> unfinished = new ArrayList<>();

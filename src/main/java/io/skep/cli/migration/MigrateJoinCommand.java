@@ -56,7 +56,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     }
     HostRecord record =
         host.leaveDockerSwarm(begun.isPresent() ? begun.get() : await(host, manager, parsed));
-    host.skep().join(manager.toString(), parsed.text(), host.docker().addresses());
+    host.skep().join(manager.toString(), parsed.text(), host.docker().directory().addresses());
     host.progress().say("This host has joined Skep");
     host.settleIn(host.folder().write(record.at(Stage.MOVED)));
     options.api.print(spec, ApiClient.JSON.createObjectNode().put("state", "moved"), _ -> {});
@@ -65,21 +65,20 @@ final class MigrateJoinCommand implements Callable<Integer> {
   /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */
   private static HostRecord await(MovingHost host, ControlPort manager, JoinToken token)
       throws IOException {
-    host.skep().requireFree();
     if (!host.docker().isInSwarm()) {
       throw new CommandFailed(
           "this host is not in Docker Swarm; add it to Skep with 'docker swarm join'");
     }
     JsonNode membership = host.docker().info();
-    host.docker().check();
+    host.check();
     new PlainContainers(host.engine())
         .loneEngineWarning()
         .forEach(line -> host.progress().say("warning: " + line));
     if (!manager.runsSkep(token)) {
-      if (membership.path("ControlAvailable").asBoolean()) {
+      if (host.docker().directory().node().isManager()) {
         manager.requireRaftPort();
       }
-      Thread signal = new WaitingHosts(host.engine()).signal();
+      Thread signal = new WaitingHosts(host.engine()).signal(token.text(), manager);
       try {
         host.progress()
             .require(
@@ -87,7 +86,9 @@ final class MigrateJoinCommand implements Callable<Integer> {
                 () ->
                     manager.runsSkep(token)
                         ? List.of()
-                        : List.of("'skep migrate start' on " + manager.host()));
+                        : List.of(
+                            "'skep migrate start' on %s, which must show this token"
+                                .formatted(manager.host())));
       } finally {
         signal.interrupt();
       }

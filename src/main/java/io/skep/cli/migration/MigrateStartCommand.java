@@ -11,7 +11,6 @@ import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
-import io.skep.migration.SavedSwarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +102,7 @@ final class MigrateStartCommand implements Callable<Integer> {
       swarm.stopTasks(saved.inventory());
     }
     record = host.leaveDockerSwarm(record);
-    ObjectNode addresses = host.docker().addresses();
+    ObjectNode addresses = host.docker().directory().addresses();
     host.skep()
         .create(
             saved, addresses.put("AdvertiseAddr", EngineMembership.ownAddress(record, addresses)));
@@ -114,9 +113,8 @@ final class MigrateStartCommand implements Callable<Integer> {
   private SavedSwarm prepare(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
       throws IOException {
     Progress progress = host.progress();
-    host.skep().requireFree();
     SavedSwarm saved = reread(host, file, planned);
-    host.docker().check();
+    host.check();
     PlanReport report = PlanReport.of(saved, host);
     report.printFindings(progress.out());
     report.requireAccepted();
@@ -128,7 +126,7 @@ final class MigrateStartCommand implements Callable<Integer> {
       return saved;
     }
     report.printCommands(progress.out());
-    new WaitingHosts(host.engine()).await(others(saved), progress);
+    new WaitingHosts(host.engine()).await(saved, others(saved), progress);
     saved = reread(host, file, saved); // The wait may have been long.
     report = PlanReport.of(saved, host);
     if (report.isRefused()) {
@@ -179,8 +177,9 @@ final class MigrateStartCommand implements Callable<Integer> {
         new SwarmImport(saved.inventory(), saved.secretValues(), saved.scope(), skep, logins);
     Arrival arrival = new Arrival(saved.inventory(), skep);
     boolean creates = record.stage().isBefore(Stage.MOVED);
-    if (creates && !others(saved).isEmpty()) {
+    if (creates && !(others(saved).isEmpty() && record.attachments().isEmpty())) {
       copy.run(step -> !(step.work() instanceof ImportStep.CreateService));
+      new PlainContainers(skep).attach(record.attachments()); // Services may need them.
       // Otherwise all replicas would start on this host.
       Optional<String> _ = progress.await(JOIN_LIMIT, () -> arrival.absent(others(saved)));
     }

@@ -55,7 +55,8 @@ final class MigrationOptions {
       step.on(
           new MovingHost(
               docker,
-              new EngineMembership(docker, root, folder.dockerSwarm(), progress),
+              new EngineMembership(
+                  docker, new SwarmDirectory(root, folder.dockerSwarm()), progress),
               new SkepMembership(skep, progress),
               new DockerContext(api.uri(System.getenv()), progress),
               folder,

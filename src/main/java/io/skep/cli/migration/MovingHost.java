@@ -31,6 +31,19 @@ record MovingHost(
     return host;
   }
 
+  /** Fails now on what would fail later, while the services are down. */
+  void check() throws IOException {
+    skep.requireReady();
+    SwarmDirectory directory = docker.directory();
+    directory.dropLinks();
+    directory.requireWhole();
+    if (directory.node().isManager()) {
+      ControlPort.at(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
+    }
+    directory.keep();
+    directory.dropLinks();
+  }
+
   /** Notes the networks of plain containers, and leaves Docker Swarm. */
   HostRecord leaveDockerSwarm(HostRecord before) throws IOException {
     HostRecord host = before;
@@ -55,11 +68,12 @@ record MovingHost(
     return folder.write(host.with(List.of()));
   }
 
-  /** Does what can wait until the services start. */
+  /** Ends the move of this host. */
   void settleIn(HostRecord host) throws IOException {
-    docker.putAway();
+    new PlainContainers(skep.api()).attach(host.attachments());
     context.useSkep();
     attach(skep.api(), host);
+    docker.directory().putAway();
     new HostPrograms(engine).remove();
   }
 }

@@ -8,9 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
 import io.skep.migration.Inventory;
 import io.skep.migration.MigrationPlan;
-import io.skep.migration.SavedSwarm;
 import java.io.PrintWriter;
-import java.util.Objects;
 
 /** The plan of a migration as JSON, with what only this host can tell, and as text. */
 record PlanReport(ObjectNode json) {
@@ -50,13 +48,10 @@ record PlanReport(ObjectNode json) {
   }
 
   static String command(SavedSwarm saved, Inventory.Node node) {
-    JsonNode identity = Objects.requireNonNull(saved.identity());
     return node.id().equals(saved.manager())
         ? "skep migrate start"
         : "skep migrate join --token %s %s"
-            .formatted(
-                identity.path(node.manages() ? "ManagerToken" : "WorkerToken").asText(),
-                saved.firstNode().manager());
+            .formatted(saved.token(node), saved.firstNode().manager());
   }
 
   void print(PrintWriter out) {

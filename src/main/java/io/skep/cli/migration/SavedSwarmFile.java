@@ -13,7 +13,6 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AgeKeys;
 import io.skep.files.AtomicFile;
-import io.skep.migration.SavedSwarm;
 import io.skep.model.json.SpecJson;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,6 @@ import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.migration.ImportPlan;
-import io.skep.migration.SavedSwarm;
 import java.time.Duration;
 import java.util.List;
 
@@ -31,10 +30,17 @@ record SkepMembership(ApiClient api, Progress progress) {
     return !state().equals("inactive");
   }
 
-  /** Fails unless the daemon runs, and is free to take this host. */
-  void requireFree() {
+  /** Fails unless the daemon runs, is in no swarm, and finds no error on this host. */
+  void requireReady() {
     if (isInSwarm()) {
       throw new CommandFailed("Skep is in a swarm on this host already (expected: in none)");
+    }
+    for (JsonNode check : api.get("/skep/v1/doctor").path("checks")) {
+      if (check.path("status").asText().equals("error")) {
+        throw new CommandFailed(
+            "'skep doctor' finds an error on this host; mend it first: "
+                + check.path("detail").asText());
+      }
     }
   }
 

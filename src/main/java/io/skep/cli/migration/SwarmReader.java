@@ -88,7 +88,7 @@ final class SwarmReader {
   static Inventory source(ApiClient api) {
     Inventory all = inventory(api, true, tasks(api));
     all.services().remove(SecretReader.SERVICE);
-    all.networks().remove(WaitingHosts.NETWORK);
+    all.networks().keySet().removeIf(WaitingHosts::isOwnNetwork);
     return all;
   }
 

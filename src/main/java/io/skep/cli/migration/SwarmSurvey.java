@@ -5,17 +5,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.ca.SwarmIdentity;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.SavedSwarm.SecretValue;
 import io.skep.migration.Inventory;
-import io.skep.migration.SavedSwarm;
-import io.skep.migration.SavedSwarm.SecretValue;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,16 @@ final class SwarmSurvey {
     Map<String, SecretValue> values = new TreeMap<>(earlier);
     values.entrySet().removeIf(each -> !each.getValue().id().equals(ids.get(each.getKey())));
     Map<String, String> found = new TreeMap<>(SecretReader.fromFiles(secretFiles, ids.keySet()));
+    found.forEach(
+        (name, data) -> {
+          int size = Base64.getDecoder().decode(data).length;
+          if (size == 0 || size >= PayloadSpecs.SECRET_LIMIT) {
+            throw new CommandFailed(
+                "--secrets: the file %s is %s (expected: 1 to %d bytes)"
+                    .formatted(
+                        name, size == 0 ? "empty" : "too large", PayloadSpecs.SECRET_LIMIT - 1));
+          }
+        });
     readable.keySet().removeIf(name -> values.containsKey(name) || found.containsKey(name));
     String question =
         "Read the values of " + readable.size() + " secrets by a short-lived service?";

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.migration.ImportStep;
-import io.skep.migration.SavedSwarm;
 import io.skep.model.json.SpecJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

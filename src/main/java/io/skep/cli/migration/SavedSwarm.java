@@ -1,8 +1,12 @@
-package io.skep.migration;
+package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.migration.ImportScope;
+import io.skep.migration.Inventory;
+import io.skep.migration.MigrationPlan;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param sharedPaths see {@link ImportScope.WholeSwarm}
  * @param identity that of the new swarm, with its keys; null once the move is finished
  */
-public record SavedSwarm(
+record SavedSwarm(
     JsonNode settings,
     String manager,
     Inventory inventory,
@@ -29,7 +33,7 @@ public record SavedSwarm(
    *
    * @param id that of the secret, as another may get its name
    */
-  public record SecretValue(String id, String data) {
+  record SecretValue(String id, String data) {
     /** Leaves out the value. */
     @Override
     public String toString() {
@@ -38,39 +42,46 @@ public record SavedSwarm(
   }
 
   /** Returns the swarm's id. */
-  public String id() {
+  String id() {
     return settings.path("ID").asText();
   }
 
   /** Returns the values in Base64, by the names of their secrets. */
-  public SortedMap<String, String> secretValues() {
+  SortedMap<String, String> secretValues() {
     SortedMap<String, String> values = new TreeMap<>();
     secrets.forEach((name, value) -> values.put(name, value.data()));
     return values;
   }
 
   /** Returns the scope of its import. */
-  public ImportScope.WholeSwarm scope() {
+  ImportScope.WholeSwarm scope() {
     return new ImportScope.WholeSwarm(sharedPaths);
   }
 
   /** Returns the plan of its move. */
-  public MigrationPlan plan() {
+  MigrationPlan plan() {
     return MigrationPlan.of(inventory, secrets.keySet(), scope());
   }
 
   /** Returns the node that moves first. */
-  public Inventory.Node firstNode() {
+  Inventory.Node firstNode() {
     return inventory.node(manager).orElseThrow();
   }
 
+  /** Returns the token with which a node's host joins the new swarm. */
+  String token(Inventory.Node node) {
+    return Objects.requireNonNull(identity)
+        .path(node.manages() ? "ManagerToken" : "WorkerToken")
+        .asText();
+  }
+
   /** Returns the same swarm with other objects. */
-  public SavedSwarm with(Inventory other) {
+  SavedSwarm with(Inventory other) {
     return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity);
   }
 
   /** Returns the same swarm without keys and values of secrets. */
-  public SavedSwarm withoutSecrets() {
+  SavedSwarm withoutSecrets() {
     return new SavedSwarm(settings, manager, inventory, Map.of(), sharedPaths, null);
   }
 
