@@ -19,8 +19,8 @@ In this checkout (see CONTRIBUTING.md):
   try-host      Try the package on an emulated Debian 13 with its own kernel.
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-journal, bench-limits,
-  bench-many-services, bench-network, bench-port-ranges, bench-proof,
-  bench-revisions, bench-scale
+  bench-many-services, bench-migration, bench-network, bench-port-ranges,
+  bench-proof, bench-revisions, bench-scale
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -36,6 +36,7 @@ program_of() {
     bench-gossip) echo io.skep.membership.GossipBench ;;
     bench-history) echo io.skep.bench.HistoryBench ;;
     bench-journal) echo io.skep.journal.bench.JournalBenchmark ;;
+    bench-migration) echo io.skep.multijvm.stacks.MigrationBench ;;
     bench-limits) echo io.skep.bench.LimitsBench ;;
     bench-many-services) echo io.skep.agent.network.ManyServicesBench ;;
     bench-network) echo io.skep.multijvm.NetworkBench ;;
