@@ -196,6 +196,7 @@ final class RoomsTest {
             "api.volume.VolumeJson",
             "audit.undo.SpecMerge",
             "audit.undo.Specs",
+            "cli.migration.SavedSwarmFile",
             "cli.migration.SwarmImport");
   }
 

@@ -4,7 +4,6 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
-import io.skep.model.json.SpecJson;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -56,21 +55,15 @@ record MigrationFolder(Path data) {
   }
 
   Optional<HostRecord> read() throws IOException {
-    try {
-      return Files.exists(recordFile())
-          ? Optional.of(
-              SpecJson.read(ApiClient.JSON.readTree(recordFile().toFile()), HostRecord.class))
-          : Optional.empty();
-    } catch (IllegalArgumentException e) {
-      throw new IOException(recordFile() + " is " + e.getMessage(), e);
-    }
+    return Files.exists(recordFile())
+        ? Optional.of(ApiClient.JSON.readValue(recordFile().toFile(), HostRecord.class))
+        : Optional.empty();
   }
 
   /** Stores the record, and returns it. */
   HostRecord write(HostRecord host) throws IOException {
     create(folder());
-    AtomicFile.replace(
-        recordFile(), ApiClient.JSON.writeValueAsBytes(SpecJson.tree(host)), AtomicFile.PRIVATE);
+    AtomicFile.replace(recordFile(), ApiClient.JSON.writeValueAsBytes(host), AtomicFile.PRIVATE);
     return host;
   }
 

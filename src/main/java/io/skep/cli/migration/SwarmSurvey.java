@@ -7,7 +7,6 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.SavedSwarm.SecretValue;
 import io.skep.migration.Inventory;
-import io.skep.model.json.SpecJson;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.IOException;
@@ -66,7 +65,9 @@ final class SwarmSurvey {
         same.map(SavedSwarm::identity)
             .filter(JsonNode::isObject)
             .orElseGet(
-                () -> SpecJson.tree(SwarmIdentity.create(id, Instant.now(), new SecureRandom()))));
+                () ->
+                    ApiClient.JSON.valueToTree(
+                        SwarmIdentity.create(id, Instant.now(), new SecureRandom()))));
   }
 
   private Map<String, SecretValue> secrets(
