@@ -22,6 +22,7 @@ final class Dependencies {
   private final Value services;
   private final Map<String, Map<String, Dependency>> graph = new HashMap<>();
   private final Set<String> awaited = new HashSet<>();
+  private final Set<String> watched = new HashSet<>();
 
   private record Edge(
       String from,
@@ -58,6 +59,11 @@ final class Dependencies {
   /** Whether another service waits for this one to complete. */
   boolean mustComplete(Value service) {
     return awaited.contains(service.key());
+  }
+
+  /** Whether another service waits for this one to be healthy. */
+  boolean mustBeHealthy(Value service) {
+    return watched.contains(service.key());
   }
 
   private static Stream<Edge> edges(Value service) {
@@ -153,6 +159,8 @@ final class Dependencies {
                     one.restart() || other.restart()));
     if (edge.condition() == Condition.COMPLETED) {
       awaited.add(edge.to());
+    } else if (edge.condition() == Condition.HEALTHY) {
+      watched.add(edge.to());
     }
     if (!edge.required()) {
       edge.origin().get("required").ignore("the service is part of the stack, so it must succeed");

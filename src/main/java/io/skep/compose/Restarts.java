@@ -1,6 +1,7 @@
 package io.skep.compose;
 
 import io.skep.model.spec.RestartPolicy;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,8 @@ final class Restarts {
 
   private Restarts() {}
 
-  static @Nullable RestartPolicy read(Project project, Value service, boolean mustComplete) {
+  static @Nullable RestartPolicy read(Project project, Value service, Dependencies dependencies) {
+    boolean mustComplete = dependencies.mustComplete(service);
     Value policy = service.get("deploy").get("restart_policy");
     Value restart = service.get("restart");
     if (policy.isSet()) {
@@ -23,7 +25,7 @@ final class Restarts {
           policy.get("window").ifSet(Value::nanos));
     }
     if (restart.text().isEmpty() && !mustComplete && project.hasComposeRules(service)) {
-      return usual(service, restart);
+      return usual(isServer(service) || dependencies.mustBeHealthy(service), restart);
     }
     return switch (restart.text()) {
       case "", "no" -> mustComplete || project.honours(restart) ? NEVER : null;
@@ -47,13 +49,23 @@ final class Restarts {
    * Compose restarts nothing unless it is told to. What may be a seed or a migration must not run
    * twice, not even after a failure; what is evidently a server comes back after one.
    */
-  private static RestartPolicy usual(Value service, Value restart) {
-    if (Stream.of("ports", "expose").anyMatch(key -> !service.get(key).isBlank())
-        || service.get("deploy").get("replicas").count() > 1) {
+  private static RestartPolicy usual(boolean isServer, Value restart) {
+    if (isServer) {
       return ON_FAILURE;
     }
-    restart.note(
-        "is not set, so as under Compose nothing starts it again, not even after a reboot");
+    restart.warn(
+        "is not set, so nothing starts the service again after a crash, a reboot or a drain; set"
+            + " restart: unless-stopped for a server, or restart: \"no\" for what runs once");
     return NEVER;
+  }
+
+  private static boolean isServer(Value service) {
+    Value check = service.get("healthcheck");
+    return Stream.of("ports", "expose").anyMatch(key -> !service.get(key).isBlank())
+        || Stream.of(service.get("deploy").get("replicas"), service.get("scale"))
+            .anyMatch(replicas -> replicas.count() > 1)
+        || (!check.isBlank()
+            && !check.get("disable").flag()
+            && !check.get("test").texts().equals(List.of("NONE")));
   }
 }

@@ -47,16 +47,13 @@ final class Services {
     Dependencies dependencies = new Dependencies(project);
     List<StackService> read =
         services.entries().stream()
-            .map(
-                each ->
-                    new StackService(
-                        spec(each, dependencies.mustComplete(each)), dependencies.of(each)))
+            .map(each -> new StackService(spec(each, dependencies), dependencies.of(each)))
             .toList();
     mounts.skipUnused();
     return read;
   }
 
-  private ServiceSpec spec(Value service, boolean mustComplete) {
+  private ServiceSpec spec(Value service, Dependencies dependencies) {
     // Compose has applied these, and still prints them.
     service.get("profiles").skip();
     service.get("label_file").skip();
@@ -76,7 +73,7 @@ final class Services {
             null,
             null,
             Scheduling.resources(project, service),
-            Restarts.read(project, service, mustComplete),
+            Restarts.read(project, service, dependencies),
             Scheduling.placement(service, oneHost.constraints(service)),
             Omitted.ifEmpty(attachments),
             service.get("logging").ifSet(Services::logDriver),
@@ -86,7 +83,7 @@ final class Services {
         project.service(service.key()),
         labels,
         task,
-        mode(service, mustComplete),
+        mode(service, dependencies.mustComplete(service)),
         deploy.get("update_config").ifSet(Services::updateConfig),
         deploy.get("rollback_config").ifSet(Services::updateConfig),
         null,

@@ -48,14 +48,12 @@ final class ComposeMeaningTest {
       entrypoint: [] | io.skep.option.entrypoint | none
       mem_limit: 1k, memswap_limit: 3k | SwapBytes | 2048
       container_name: site | Aliases | [web, site]
-      init: true | RestartPolicy | {Condition: none}
-      ports: [{target: 80}] | RestartPolicy | {Condition: on-failure, MaxAttempts: 0}
       environment: {A: 'b.{{ .Extension }}'} | Env | ['A=b.{{"{{"}} .Extension }}']
       deploy: {replicas: 2}, hostname: '{{.Task.Slot}}' | Hostname | '{{.Task.Slot}}'
       init: true | io.skep.compose.service | web
       """)
   void honours(String keys, String field, String expected) {
-    ComposeStack stack = read(web(keys), "compose", DeployedStack.NONE);
+    ComposeStack stack = read(web("restart: always, " + keys), "compose", DeployedStack.NONE);
     assertThat(SpecJson.tree(stack.spec()).findPath(field)).hasToString(yaml(expected).toString());
     assertThat(changes(stack)).isEmpty();
   }
@@ -87,6 +85,38 @@ final class ComposeMeaningTest {
 
     ComposeStack running = read(web("deploy: {mode: global}"));
     assertThat(read(model, "", deployed(running)).spec()).isEqualTo(running.spec());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      init: true | started | none | true
+      restart: 'no' | healthy | none | false
+      ports: [{target: 80}] | started | on-failure | false
+      scale: 2 | started | on-failure | false
+      healthcheck: {test: [CMD, ok]} | started | on-failure | false
+      healthcheck: {test: [NONE]} | started | none | true
+      healthcheck: {disable: true} | started | none | true
+      init: true | healthy | on-failure | false
+      healthcheck: {test: [CMD, ok]} | completed_successfully | none | false
+      """)
+  void onlyAServerComesBackWithoutRestart(
+      String keys, String awaited, String condition, boolean warns) {
+    String model =
+        """
+        services:
+          db: {image: a, %s}
+          web: {image: a, restart: always, depends_on: {db: {condition: service_%s}}}
+        """;
+    ComposeStack stack = read(model.formatted(keys, awaited));
+    assertThat(service(stack, 0).findPath("Condition").asText()).isEqualTo(condition);
+    assertThat(changes(stack))
+        .hasSize(warns ? 1 : 0)
+        .allSatisfy(
+            line -> assertThat(line).contains("services.db.restart", "restart: unless-stopped"));
   }
 
   @Test

@@ -50,7 +50,7 @@ final class ComposeStackTest {
       environment: {A: $$$$b, A1: '', B: null} | Env | [A1=, A=$$b, B]
       """)
   void honoursWhatHasAnEquivalent(String keys, String field, String expected) throws IOException {
-    ComposeStack stack = web(keys);
+    ComposeStack stack = web(keys.contains("restart") ? keys : "restart: always, " + keys);
     assertThat(SpecJson.tree(stack.spec()).findPath(field))
         .hasToString(YAML.readTree(expected).toString());
     assertThat(Models.changes(stack)).isEmpty();
@@ -81,7 +81,7 @@ final class ComposeStackTest {
   @ParameterizedTest
   @ValueSource(strings = {"{create_host_path: true}", "{}"})
   void theShortSyntaxCreatesThePathOfABindMount(String bind) throws IOException {
-    String keys = "scale: 1, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
+    String keys = "restart: always, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
     assertThat(Models.changes(web(keys.formatted(bind)))).isEmpty();
     assertThat(firstMount(web(keys.formatted(bind))).bindOptions().createMountpoint()).isTrue();
     assertThat(firstMount(web(keys.formatted("{create_host_path: false}"))).bindOptions()).isNull();
@@ -191,6 +191,7 @@ final class ComposeStackTest {
           migrate: {image: a}
           web:
             image: a
+            restart: always
             depends_on:
               db: {condition: service_healthy, restart: true}
               migrate: {condition: service_completed_successfully}
