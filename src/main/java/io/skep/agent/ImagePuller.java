@@ -47,6 +47,11 @@ final class ImagePuller {
     return fetch(new Wanted(TaskWork.image(task), task.registryAuth()));
   }
 
+  /** Pulls another image with the task's credentials; nobody waits for it. */
+  void fetchBeside(AssignedTask task, String image) {
+    fetch(new Wanted(image, task.registryAuth()));
+  }
+
   /** Pulls an image before a task needs it. */
   CompletableFuture<AgentAnswer> answer(AgentQuestion.PullImage question) {
     return calls

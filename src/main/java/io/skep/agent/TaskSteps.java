@@ -208,7 +208,14 @@ final class TaskSteps {
    */
   CompletableFuture<TaskMessage> pull(AssignedTask task) {
     return calls
-        .run(settings.call(), () -> work.needsPull(task))
+        .run(
+            settings.call(),
+            () -> {
+              new KeptImage(engine, task)
+                  .tagToPull()
+                  .ifPresent(tag -> images.fetchBeside(task, tag));
+              return work.needsPull(task);
+            })
         .thenCompose(needed -> needed ? fetched(task) : IMAGE_IS_THERE)
         .thenApply(trouble -> (TaskMessage) new Pulled(trouble))
         .copy();

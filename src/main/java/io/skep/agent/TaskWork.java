@@ -72,7 +72,7 @@ final class TaskWork {
 
   /** Whether the image must be pulled before the container is created. */
   boolean needsPull(AssignedTask task) {
-    return ImagePuller.mayDiffer(engine, image(task)) && engine.inspect(task.name()).isEmpty();
+    return new KeptImage(engine, task).needsPull() && engine.inspect(task.name()).isEmpty();
   }
 
   /** Whether the image is on the node and can be used, as the registry does not answer. */
@@ -141,7 +141,8 @@ final class TaskWork {
 
   /** Expands the templates, and provides the socket and the files that the container mounts. */
   private ContainerRequest request(AssignedTask task) {
-    ContainerSpec expanded = TaskTemplates.spec(task, spec(task));
+    ContainerSpec expanded =
+        new KeptImage(engine, task).applied(TaskTemplates.spec(task, spec(task)));
     List<Mount> mounts = new SlotVolumes(engine).named(task, sockets.mounts(task, expanded));
     return ContainerRequest.of(
             task,

@@ -40,6 +40,28 @@ final class Options {
       add(ContainerOption.DEVICE_CGROUP_RULE, rule, rule.text());
     }
     expose(project, service);
+    pull(service.get("pull_policy"));
+  }
+
+  private void pull(Value policy) {
+    String word =
+        switch (policy.text()) {
+          case "", "always", "missing", "never" -> policy.text();
+          case "if_not_present" -> "missing";
+          case "build" -> {
+            policy.warn("images are not built, so it means missing");
+            yield "missing";
+          }
+          case String text when text.matches("refresh|daily|weekly|every_\\w+") -> {
+            policy.note("each deployment follows the tag, as with always");
+            yield "always";
+          }
+          default -> {
+            policy.refuse("always, missing, if_not_present or never");
+            yield "";
+          }
+        };
+    put(ContainerOption.PULL, policy, word);
   }
 
   /** It opens nothing, but proxies such as Traefik choose the port by it. */

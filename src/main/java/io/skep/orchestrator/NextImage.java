@@ -4,6 +4,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.PullPolicy;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
@@ -38,6 +39,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     if (service == null
         || template == null
         || image == null
+        || !isPulledAhead(template, image)
         || service.hasSettled()
         || service.hasPaused()) {
       return Optional.empty();
@@ -62,6 +64,15 @@ public record NextImage(String image, List<NodeId> nodes) {
             .filter(node -> mayRun(view, node, template))
             .toList();
     return Optional.of(new NextImage(image, nodes));
+  }
+
+  /** Pulling a tag would replace the image that a node has under it. */
+  private static boolean isPulledAhead(TaskSpec template, String image) {
+    return switch (PullPolicy.of(template).orElse(PullPolicy.ALWAYS)) {
+      case ALWAYS -> true;
+      case MISSING, TAKEN_OVER -> image.contains("@");
+      case NEVER -> false;
+    };
   }
 
   private static boolean mayRun(SwarmView view, NodeId id, TaskSpec template) {

@@ -188,7 +188,7 @@ final class OneWriterTest extends AgentBench {
     Map<String, String> labels = Map.of(TaskLabels.NODE_ID, "former", TaskLabels.VOLUMES, "v1");
     OneWriter rule = new OneWriter(_ -> false, Set.of("former"));
 
-    assertThat(rule.isLeftOver(new ContainerSummary("c1", "db.1.a", labels, true, Set.of())))
+    assertThat(rule.isLeftOver(new ContainerSummary("c1", "db.1.a", "db", labels, true, Set.of())))
         .isFalse();
   }
 

@@ -42,6 +42,7 @@ import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
+import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
@@ -201,7 +202,7 @@ abstract class InstantDriverBench extends LawBench {
           swarm.view(),
           StackBench.USUAL,
           ComposeStack.of("s", body).spec(),
-          new StackOptions(true, Map.of(), false, Map.of(), false),
+          new StackOptions(true, Map.of(), false, Map.of(), false, KeptImages.NONE),
           tools());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

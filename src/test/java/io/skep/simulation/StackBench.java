@@ -37,6 +37,7 @@ import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
+import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
@@ -156,7 +157,8 @@ final class StackBench {
           swarm.view(),
           spec,
           stack,
-          new StackOptions(prunes, resolved, false, Map.of(), "compose".equals(spec.format())),
+          new StackOptions(
+              prunes, resolved, false, Map.of(), "compose".equals(spec.format()), KeptImages.NONE),
           tools());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

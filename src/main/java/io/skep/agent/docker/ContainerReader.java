@@ -59,6 +59,7 @@ final class ContainerReader {
     return new ContainerSummary(
         json.path("Id").asText(),
         named(json).name(),
+        json.path("Image").asText(),
         labels(json.path("Labels")),
         phase(json.path("State").asText()) == Phase.RUNNING,
         json.path("Mounts")

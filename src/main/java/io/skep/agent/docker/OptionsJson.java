@@ -63,8 +63,8 @@ final class OptionsJson {
           body.putArray("Entrypoint");
         }
       }
-      case NETWORK, LOCAL_NETWORKS, IP -> {
-        // ContainerNetworking joins the networks, and the leader has chosen the addresses.
+      case NETWORK, LOCAL_NETWORKS, IP, PULL -> {
+        // ContainerNetworking joins the networks, and the addresses and the image are chosen.
       }
     }
   }

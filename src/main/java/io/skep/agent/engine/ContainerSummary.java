@@ -7,11 +7,13 @@ import java.util.Set;
 /**
  * A container as it appears in a list.
  *
+ * @param image the name of its image, or the id if that name now stands for another
  * @param writableVolumes the names of the volumes that it may write to
  */
 public record ContainerSummary(
     String id,
     String name,
+    String image,
     Map<String, String> labels,
     boolean running,
     Set<String> writableVolumes) {

@@ -70,6 +70,9 @@ public final class TaskLabels {
   /** The containers in whose namespaces the container lives, separated by commas. */
   public static final String NAMESPACES = "io.skep.namespaces";
 
+  /** On a container whose service keeps its image: the name, and the count of forced updates. */
+  public static final String KEPT_IMAGE = "io.skep.kept-image";
+
   private TaskLabels() {}
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */

@@ -124,6 +124,7 @@ final class MemoryContainer {
     return new ContainerSummary(
         id,
         request.name(),
+        Objects.requireNonNullElse(request.spec().image(), ""),
         request.labels(),
         phase == Phase.RUNNING,
         mounts.stream()

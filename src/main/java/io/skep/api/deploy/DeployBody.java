@@ -2,11 +2,14 @@ package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.compose.FileFormat;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.model.DeploymentId;
 import io.skep.model.input.DurationText;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.ProjectOrigin;
+import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,7 +95,7 @@ record DeployBody(JsonNode json) {
         origin.text("node"));
   }
 
-  StackOptions options(boolean keepsVolumes) {
+  StackOptions options(String format) {
     Map<String, StackOptions.Resolved> images = new HashMap<>();
     object("images").forEachEntry((image, answer) -> images.put(image, resolved(image, answer)));
     Map<String, String> credentials = new HashMap<>();
@@ -108,7 +111,15 @@ record DeployBody(JsonNode json) {
               credentials.put(image, auth.asText());
             });
     return new StackOptions(
-        flag("prune", false), images, flag("keepDigests", false), credentials, keepsVolumes);
+        flag("prune", false),
+        images,
+        flag("keepDigests", false),
+        credentials,
+        !format.equals(FileFormat.STACK.word()),
+        new KeptImages(
+            format.equals(FileFormat.COMPOSE.word()),
+            flag("takeOver", false),
+            new DeployBody(json.path("compose")).flag(StackSpec.UPDATE_IMAGES, false)));
   }
 
   private static StackOptions.Resolved resolved(String image, JsonNode answer) {

@@ -9,7 +9,6 @@ import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
 import io.skep.compose.ComposeRefused;
 import io.skep.compose.ComposeStack;
-import io.skep.compose.FileFormat;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
@@ -21,8 +20,10 @@ import io.skep.model.ServiceId;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
+import io.skep.model.stack.StackReading;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
+import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
@@ -30,8 +31,10 @@ import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,8 +75,7 @@ public final class Drafts {
     DeploymentSpec spec = body.spec(name, null);
     try {
       ComposeStack stack = ComposeStack.of(name, json, DeployedStacks.in(view, name));
-      StackOptions options =
-          body.options(!stack.reading().format().equals(FileFormat.STACK.word()));
+      StackOptions options = body.options(stack.reading().format());
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
@@ -85,6 +87,8 @@ public final class Drafts {
                         .forEach(words -> warnings.add(step.name() + ": " + words)));
       }
       warnings.addAll(draft.warnings());
+      Set<String> harmless = new HashSet<>(stack.reading().harmless());
+      warnings.stream().filter(KeptImages::isNote).forEach(harmless::add);
       return new Draft(
           spec.readAs(stack.reading().format()),
           draft.changes(),
@@ -92,7 +96,7 @@ public final class Drafts {
           draft.compared(),
           warnings,
           draft.problems(),
-          stack.reading());
+          new StackReading(stack.reading().format(), stack.reading().reason(), harmless));
     } catch (ComposeRefused refused) {
       return new Draft(
           spec,

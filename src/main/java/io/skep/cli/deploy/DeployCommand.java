@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,8 +54,9 @@ public final class DeployCommand implements Callable<Integer> {
   @Option(
       names = "--resolve-image",
       paramLabel = "WHEN",
-      description = "pin images to their digests: always, changed or never (default: always)")
-  String resolve = "always";
+      description =
+          "pin images to their digests: always, changed or never (default: always, but a Compose file's services with data keep their images)")
+  @Nullable String resolveImage;
 
   @Option(
       names = "--take-over",
@@ -119,6 +121,7 @@ public final class DeployCommand implements Callable<Integer> {
   }
 
   private ObjectNode body(Consumer<String> warn) {
+    String resolve = resolveImage == null ? "always" : resolveImage;
     if (!Set.of("always", "changed", "never").contains(resolve)) {
       throw new CommandFailed(
           "--resolve-image: " + resolve + " (expected: always, changed or never)");
@@ -133,6 +136,9 @@ public final class DeployCommand implements Callable<Integer> {
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));
+    if ("always".equals(resolveImage)) {
+      body.withObject("/compose").put(StackSpec.UPDATE_IMAGES, true);
+    }
     if (takeOver) {
       body.put("takeOver", true); // An earlier manager refuses the field.
     }

@@ -53,6 +53,11 @@ public enum ContainerOption {
       "processors such as 0-2,5"),
   DOMAINNAME("io.skep.option.domainname", "[\\w.-]{1,64}", "a domain of up to 64 characters"),
   EXPOSE("io.skep.option.expose", Syntax.list("\\d{1,5}/(tcp|udp|sctp)"), "ports such as 80/tcp"),
+  /** See {@link PullPolicy}. */
+  PULL(
+      "io.skep.option.pull",
+      "always|missing|taken-over|never",
+      "always, missing, taken-over or never"),
   /** Drops the entrypoint of the image. */
   ENTRYPOINT("io.skep.option.entrypoint", "none", "none");
 
@@ -103,7 +108,7 @@ public enum ContainerOption {
   /** Whether this value lets a container reach its host or another container. */
   public boolean reachesOut(String value) {
     return switch (this) {
-      case IP, CPU_SHARES, CPUSET_CPUS, DOMAINNAME, EXPOSE, ENTRYPOINT -> false;
+      case IP, CPU_SHARES, CPUSET_CPUS, DOMAINNAME, EXPOSE, PULL, ENTRYPOINT -> false;
       case NETWORK, IPC, CGROUPNS -> !value.matches("none|private|shareable");
       case PRIVILEGED,
           PID,

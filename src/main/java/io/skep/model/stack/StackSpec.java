@@ -23,6 +23,9 @@ public record StackSpec(
   /** The label of a service that has its image as the file names it. */
   public static final String IMAGE = "com.docker.stack.image";
 
+  /** The key of a model that is true if the services which keep their images are to update them. */
+  public static final String UPDATE_IMAGES = "x-skep-update-images";
+
   /** Copies its lists. */
   public StackSpec {
     services = List.copyOf(services);

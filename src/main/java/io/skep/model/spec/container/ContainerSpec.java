@@ -6,6 +6,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +181,41 @@ public record ContainerSpec(
     return new ContainerSpec(
         next,
         labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        init,
+        stopSignal,
+        tty,
+        openStdin,
+        readOnly,
+        mounts,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        secrets,
+        configs,
+        isolation,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj);
+  }
+
+  /** Returns the spec with a label, or without it if the value is null. */
+  public ContainerSpec withLabel(String key, @Nullable String value) {
+    Map<String, String> next = new TreeMap<>(labels == null ? Map.of() : labels);
+    next.compute(key, (_, _) -> value);
+    return new ContainerSpec(
+        image,
+        next,
         command,
         args,
         hostname,

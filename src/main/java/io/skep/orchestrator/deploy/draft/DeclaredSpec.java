@@ -42,7 +42,10 @@ final class DeclaredSpec {
    * updates. Without an answer from the registry, an image that keeps its name keeps the rest too.
    */
   static ServiceSpec completed(
-      ServiceSpec declared, @Nullable ServiceSpec present, StackOptions options) {
+      ServiceSpec declared,
+      @Nullable ServiceSpec present,
+      StackOptions options,
+      boolean keepsDigest) {
     String image = image(declared);
     StackOptions.Resolved resolved = options.images().get(image);
     ServiceSpec spec =
@@ -53,7 +56,7 @@ final class DeclaredSpec {
     String name = ImageName.familiar(image);
     if (present != null
         && (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
-        && (resolved == null || options.keepDigests())) {
+        && (resolved == null || keepsDigest)) {
       return withPlatforms(spec.withImage(present.image()), placement(present).platforms());
     }
     return resolved == null

@@ -219,8 +219,14 @@ public final class StackDraft {
     }
     ServiceSpec sent =
         DeclaredSpec.linked(
-            DeclaredSpec.completed(
-                service.spec(), present == null ? null : present.spec(), options),
+            options
+                .keptImages()
+                .completed(
+                    service.spec(),
+                    present == null ? null : present.spec(),
+                    options,
+                    view.allows(Feature.CONTAINER_OPTIONS),
+                    warnings::add),
             payloads::named,
             missing ->
                 problem.accept(

@@ -18,7 +18,8 @@ public record StackOptions(
     Map<String, Resolved> images,
     boolean keepDigests,
     Map<String, String> registryAuth,
-    boolean keepsVolumes) {
+    boolean keepsVolumes,
+    KeptImages keptImages) {
   /** What a tag stands for. */
   public record Resolved(String digest, List<Platform> platforms) {}
 

@@ -1,0 +1,72 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.spec.PullPolicy;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.protocol.AssignedTask;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Applies a task's {@link PullPolicy}. A task that keeps its image gets that of its service's
+ * earlier containers, since anybody may have moved the tag on the node. Its methods block.
+ */
+record KeptImage(Engine engine, AssignedTask task) {
+  /** Whether the task's image is to be pulled. */
+  boolean needsPull() {
+    return switch (policy()) {
+      case ALWAYS -> ImagePuller.mayDiffer(engine, name());
+      case MISSING, TAKEN_OVER -> !engine.hasImage(chosen());
+      case NEVER -> false;
+    };
+  }
+
+  /**
+   * Returns the tag to pull when a service first runs a digest on this node. A pull by digest
+   * leaves the tag at the old image, to which a stack that is removed and deployed again would go
+   * back.
+   */
+  Optional<String> tagToPull() {
+    return (policy() == PullPolicy.MISSING || policy() == PullPolicy.TAKEN_OVER)
+            && name().matches(".*:[^/@]+@.*")
+            && earlier().isEmpty()
+        ? Optional.of(name().substring(0, name().indexOf('@')))
+        : Optional.empty();
+  }
+
+  /** Returns the spec with the image to use, and the label by which later tasks find that. */
+  ContainerSpec applied(ContainerSpec spec) {
+    return policy() == PullPolicy.ALWAYS
+        ? spec
+        : spec.withImage(chosen()).withLabel(TaskLabels.KEPT_IMAGE, mark());
+  }
+
+  private String chosen() {
+    return name().contains("@") ? name() : earlier().orElse(name());
+  }
+
+  private Optional<String> earlier() {
+    return engine
+        .list(
+            Map.of(TaskLabels.SERVICE_ID, task.serviceId().value(), TaskLabels.KEPT_IMAGE, mark()))
+        .stream()
+        .map(ContainerSummary::image)
+        .filter(engine::hasImage)
+        .findFirst();
+  }
+
+  /** A forced update starts afresh, which is the way to an image that was built on the node. */
+  private String mark() {
+    return name() + " " + task.spec().forceUpdate();
+  }
+
+  private PullPolicy policy() {
+    return PullPolicy.of(task.spec()).filter(_ -> task.met().options()).orElse(PullPolicy.ALWAYS);
+  }
+
+  private String name() {
+    return TaskWork.image(task);
+  }
+}

@@ -1,0 +1,106 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.ImageTracking;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.PullPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.orchestrator.deploy.Holdings;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which services of a Compose file keep their image while the file names the same tag.
+ * Compose does not follow a tag unasked, and a newer image may convert data beyond return.
+ *
+ * @param isCompose whether the files have Compose's meaning; all other services follow their tags
+ * @param takesOver whether the new services take the place of a project's containers
+ * @param updates whether the user has asked for the present image of each tag
+ */
+public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) {
+  /** For stack files. */
+  public static final KeptImages NONE = new KeptImages(false, false, false);
+
+  private static final String NOTE =
+      ": the image is kept while the file names the same tag; to update it, deploy with"
+          + " --resolve-image always";
+
+  /** Whether a warning of a draft only says that a service keeps its image. */
+  public static boolean isNote(String warning) {
+    return warning.endsWith(NOTE);
+  }
+
+  /**
+   * Completes a spec as {@link DeclaredSpec#completed} does, with the image that this rule gives
+   * it.
+   *
+   * @param hasOptions whether the swarm's format lets nodes know of a pull policy
+   */
+  ServiceSpec completed(
+      ServiceSpec declared,
+      @Nullable ServiceSpec present,
+      StackOptions options,
+      boolean hasOptions,
+      Consumer<String> warning) {
+    if (!isCompose) {
+      return DeclaredSpec.completed(declared, present, options, options.keepDigests());
+    }
+    PullPolicy policy = policy(declared, present);
+    boolean keeps = policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !updates);
+    ServiceSpec spec =
+        DeclaredSpec.completed(declared, present, options, keeps || options.keepDigests());
+    if (policy == PullPolicy.ALWAYS) {
+      return with(spec, null);
+    }
+    String named = ImageName.familiar(DeclaredSpec.image(declared));
+    boolean stays = present != null && spec.image().equals(present.image());
+    boolean isPinned = stays && spec.image().contains("@");
+    if (!hasOptions && keeps && !isPinned && !named.contains("@")) {
+      warning.accept(
+          declared.name()
+              + ": the registry's image takes the place of the node's, as the upgrade is not"
+              + " finished; finish it first, or name the image by its digest");
+    } else if (keeps && policy != PullPolicy.NEVER && !named.contains("@")) {
+      warning.accept(declared.name() + NOTE);
+    }
+    // A digest keeps the image by itself, so the label is no reason to replace tasks.
+    if (!hasOptions || (isPinned && policy != PullPolicy.NEVER && policyOf(present).isEmpty())) {
+      return with(spec, null);
+    }
+    return with(keeps && !stays ? spec.withImage(named) : spec, policy.word());
+  }
+
+  private PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec present) {
+    Optional<PullPolicy> asked = policyOf(declared);
+    if (asked.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {
+      return asked.orElse(PullPolicy.ALWAYS);
+    }
+    if (present == null ? takesOver : policyOf(present).orElse(null) == PullPolicy.TAKEN_OVER) {
+      return PullPolicy.TAKEN_OVER;
+    }
+    return hasData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
+  }
+
+  private static Optional<PullPolicy> policyOf(@Nullable ServiceSpec spec) {
+    return PullPolicy.of(spec == null ? null : spec.taskTemplate());
+  }
+
+  private static boolean hasData(ServiceSpec spec) {
+    String shared =
+        ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.VOLUMES_FROM, "");
+    return Stream.of(shared.split(",", -1)).anyMatch(it -> !it.matches("|.*:ro"))
+        || Holdings.mounts(spec.taskTemplate())
+            .filter(mount -> !mount.readOnly() && !mount.namesSocket())
+            .filter(mount -> !"tmpfs".equals(mount.type()))
+            .map(mount -> Objects.requireNonNullElse(mount.source(), ""))
+            .anyMatch(source -> !source.startsWith("/") || !LocalVolumes.isOfEachHost(source));
+  }
+
+  private static ServiceSpec with(ServiceSpec spec, @Nullable String policy) {
+    return spec.withContainer(it -> it.withLabel(ContainerOption.PULL.label(), policy));
+  }
+}

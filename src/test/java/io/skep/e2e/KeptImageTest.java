@@ -1,0 +1,75 @@
+package io.skep.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.ServedImages;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A service with data keeps the host's image while its tag moves, on a real engine. */
+@EngineTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class KeptImageTest {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final String PROJECT =
+      "services: {db: {image: '%s', restart: always, network_mode: none, volumes: [/data]}}";
+
+  private static String container(DockerCli engine) {
+    return engine.ok("ps", "-q", "-f", "name=shop_db").strip();
+  }
+
+  private static String running(DockerCli engine) {
+    return engine.ok("inspect", "-f", "{{.Image}}", container(engine));
+  }
+
+  private static String tagged(DockerCli engine, String name) {
+    return engine.ok("image", "inspect", "-f", "{{.Id}}", name);
+  }
+
+  @Test
+  void onlyResolveImageAlwaysUpdatesIt(EngineHost host) throws IOException {
+    try (ServedImages registry = new ServedImages(host);
+        SkepDaemon daemon = SkepDaemon.start(host)) {
+      DockerCli engine = host.docker();
+      String name = registry.name("latest");
+      Path folder = Files.createDirectories(host.folder().resolve("shop"));
+      String file =
+          Files.writeString(folder.resolve("compose.yaml"), PROJECT.formatted(name)).toString();
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      registry.push(1, "latest");
+      engine.ok("pull", name);
+      String first = tagged(engine, name);
+      registry.push(1, "latest");
+
+      assertThat(daemon.skep(LIMIT, "deploy", "-c", file, "shop").orThrow())
+          .containsPattern("note: shop_db: the image is kept .* --resolve-image always");
+      assertThat(running(engine)).isEqualTo(first);
+
+      engine.ok("pull", name);
+      String second = tagged(engine, name);
+      String crashed = container(engine);
+      engine.ok("kill", crashed);
+      await().atMost(LIMIT).until(() -> !container(engine).matches("|" + crashed));
+      assertThat(running(engine)).isEqualTo(first).isNotEqualTo(second);
+
+      registry.push(1, "latest");
+      daemon.skep(LIMIT, "deploy", "-c", file, "--resolve-image=always", "shop").orThrow();
+      assertThat(running(engine)).isNotIn(first, second);
+      await().atMost(LIMIT).until(() -> tagged(engine, name).equals(running(engine)));
+
+      registry.push(1, "latest");
+      assertThat(daemon.skep(LIMIT, "deploy", "-c", file, "shop").orThrow())
+          .contains("needs no change");
+    }
+  }
+}
