@@ -136,7 +136,16 @@ final class RecordedRoutesTest {
                 .filter(rule -> !Set.of("GET", "HEAD").contains(rule.method()))
                 .filter(rule -> Set.of(Recording.READ, Recording.STEP).contains(rule.recording()))
                 .map(RouteRule::operation))
-        .containsOnly("auth", "what-if", "wait", "resize", "start", "terminal", "input", "signal");
+        .containsOnly(
+            "auth",
+            "find-data",
+            "what-if",
+            "wait",
+            "resize",
+            "start",
+            "terminal",
+            "input",
+            "signal");
   }
 
   @Test
