@@ -1,5 +1,6 @@
 package io.skep.migration;
 
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.PortConfig;
@@ -42,6 +43,11 @@ public record Inventory(
    * @param tasks the newest first; none in the swarm that is copied to
    */
   public record Service(String id, ServiceSpec spec, List<PortConfig> ports, List<Task> tasks) {
+    /** Whether it is a copy with a slot whose host was not known. */
+    public boolean lacksHost() {
+      return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
+    }
+
     /** Returns how many tasks run. */
     public long running() {
       return tasks.stream().filter(Task::runs).count();

@@ -61,13 +61,9 @@ final class ServiceImport {
         .filter(
             each ->
                 Optional.ofNullable(target.services().get(each.getKey()))
-                    .map(ServiceImport::lacksHost)
+                    .map(Inventory.Service::lacksHost)
                     .orElse(true))
         .flatMap(each -> slotHosts(each.getValue()).questions());
-  }
-
-  private static boolean lacksHost(Inventory.Service copy) {
-    return DataHosts.of(copy.spec()).containsValue(SlotHosts.UNKNOWN);
   }
 
   SlotHosts slotHosts(Inventory.Service service) {
@@ -79,7 +75,7 @@ final class ServiceImport {
     SortedMap<Long, String> hosts = slots.hosts(found);
     Inventory.Service present = target.services().get(name);
     if (present != null) {
-      return lacksHost(present) && !hosts.containsValue(SlotHosts.UNKNOWN)
+      return present.lacksHost() && !hosts.containsValue(SlotHosts.UNKNOWN)
           ? new ImportStep(
               Action.LABEL,
               SERVICE,

@@ -6,6 +6,7 @@ import io.skep.migration.ImportPlan;
 import io.skep.migration.Inventory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Tells what of the old swarm does not run in Skep yet. */
@@ -17,6 +18,18 @@ record Arrival(Inventory old, ApiClient skep) {
     List<String> names =
         nodes.stream().map(Inventory.Node::hostname).filter(name -> !now.hasHost(name)).toList();
     return names.isEmpty() ? names : List.of(String.join(", ", names) + " to join");
+  }
+
+  /** Names the services with a slot whose host is not known. */
+  List<String> unplaced() {
+    List<String> names =
+        SwarmReader.target(skep, old).services().entrySet().stream()
+            .filter(each -> each.getValue().lacksHost())
+            .map(Map.Entry::getKey)
+            .toList();
+    return names.isEmpty()
+        ? names
+        : List.of("the host with the data of " + String.join(", ", names));
   }
 
   /** Whether a node may still wait for its labels. */

@@ -11,6 +11,7 @@ import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
+import io.skep.model.spec.DataHosts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,8 @@ import picocli.CommandLine.Spec;
 final class MigrateStartCommand implements Callable<Integer> {
   /** After this time, the services start on the hosts that have joined. */
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(90);
+
+  private static final Duration FIND_LIMIT = Duration.ofSeconds(30);
 
   @Mixin private final MigrationOptions options = new MigrationOptions();
   @Mixin private final SwarmSurvey survey = new SwarmSurvey();
@@ -204,6 +207,23 @@ final class MigrateStartCommand implements Callable<Integer> {
               return absent.isEmpty() ? arrival.starting(without) : absent;
             });
     host.settleIn(moved);
+    // A node that has just joined may not have answered which volumes it has.
+    progress
+        .await(
+            FIND_LIMIT,
+            () -> {
+              if (!arrival.unplaced().isEmpty()) {
+                copy.run(step -> step.action() == ImportStep.Action.LABEL);
+              }
+              return arrival.unplaced();
+            })
+        .ifPresent(
+            what ->
+                progress.say(
+                    "warning: cannot tell "
+                        + what
+                        + "; name it with the label "
+                        + DataHosts.LABEL));
     ObjectNode result =
         ApiClient.JSON.createObjectNode().put("state", lacking.isEmpty() ? "moved" : "waiting");
     options.api.print(spec, result.set("steps", steps), _ -> {});

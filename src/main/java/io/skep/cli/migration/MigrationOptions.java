@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
+import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -18,9 +19,6 @@ import picocli.CommandLine.Option;
 /** The options of all steps of a migration, and what a step runs in. */
 final class MigrationOptions {
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
-
-  /** Where the engine listens after {@code skep docker-socket enable}. */
-  private static final Path MOVED_ENGINE = Path.of("/run/docker-engine.sock");
 
   @Mixin final ApiClientOptions api = new ApiClientOptions();
 
@@ -44,7 +42,7 @@ final class MigrationOptions {
   /** Runs a step while no other one runs on this host. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
     ApiClientOptions ofEngine = new ApiClientOptions();
-    ofEngine.host = hasEngineMoved() ? MOVED_ENGINE.toString() : engine;
+    ofEngine.host = hasEngineMoved() ? SocketPaths.MOVED : engine;
     MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
     Progress progress =
         new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
@@ -72,7 +70,7 @@ final class MigrationOptions {
   /** Whether the engine's usual socket is Skep's. */
   boolean hasEngineMoved() {
     return engine.equals(USUAL_ENGINE)
-        && Files.exists(MOVED_ENGINE)
+        && Files.exists(Path.of(SocketPaths.MOVED))
         && Files.isSymbolicLink(Path.of("/run/docker.sock"));
   }
 
