@@ -11,7 +11,7 @@ services:
     ports: ["9091:9091"]
     healthcheck:
       test: ip route | grep -q unreachable
-      interval: 4s
+      interval: 5s
     restart: unless-stopped
   client:
     image: toolbox:latest

@@ -13,6 +13,11 @@
   from: backup
   run: echo "$BACKUP_FILENAME $NOTE"
   right: backup-%Y.{{ .Extension }} [{{if false}}never{{end}}]
+- name: its health check begins to fail
+  about: search
+  from: search
+  run: touch /tmp/sick; ls /tmp/noticed
+  right: /tmp/noticed
 - name: answers although its health check fails
   about: search
   from: backup

@@ -8,7 +8,7 @@ services:
     volumes: ["files:/srv:z"]
     healthcheck:
       test: wget -qO- http://app/.health
-      interval: 4s
+      interval: 5s
       start_period: 1m
     restart: unless-stopped
   backup:
@@ -27,8 +27,8 @@ services:
     command: httpd -f -h /etc
     init: true
     healthcheck:
-      test: [CMD, curl, -f, "http://localhost"] # the image has no curl, as often after an update
-      interval: 4s
+      test: test ! -e /tmp/sick || { touch /tmp/noticed; false; }
+      interval: 5s
       retries: 1
     restart: unless-stopped
 volumes:

@@ -6,7 +6,7 @@ services:
     networks: [inner]
     healthcheck:
       test: [CMD, redis-cli, ping]
-      interval: 4s
+      interval: 5s
     volumes: ["./redis:/data"]
     restart: always
   web:

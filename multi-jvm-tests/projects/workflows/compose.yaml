@@ -12,7 +12,7 @@ services:
     volumes: ["postgres-data:/var/lib/postgresql/data"]
     healthcheck:
       test: [CMD, pg_isready, -h, localhost]
-      interval: 4s
+      interval: 5s
       start_period: 2m
     restart: always
   migrate:

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /** What containers see of their surroundings: addresses, {@code /etc/hosts}, mounts and more. */
 record InsideView(Site site, Step step) {
-  static final Pattern PRIVATE_ADDRESS = Pattern.compile("\\b(10|172|100|169|198)(\\.\\d+){3}\\b");
+  private static final Pattern PRIVATE_ADDRESS =
+      Pattern.compile("\\b(10|172|100|169|198)(\\.\\d+){3}\\b");
 
   List<Fact> of(Service service, Task task) {
     Stream<String> labels =

@@ -12,9 +12,14 @@ import java.util.TreeSet;
  * A folder with a {@code compose.yaml}, the files that it uses, and its {@code checks.yaml}.
  *
  * @param externalNetworks those that the user has to create first
+ * @param fixedNetworks those for which the file chooses a subnet
  */
 record Project(
-    String name, List<Service> services, List<String> externalNetworks, List<ProjectCheck> checks) {
+    String name,
+    List<Service> services,
+    List<String> externalNetworks,
+    List<String> fixedNetworks,
+    List<ProjectCheck> checks) {
   static final Path FOLDER = Path.of("multi-jvm-tests/projects");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -39,9 +44,14 @@ record Project(
             .filter(entry -> entry.getValue().path("external").asBoolean())
             .map(entry -> entry.getValue().path("name").asText(entry.getKey()))
             .toList();
+    List<String> fixed =
+        file.path("networks").properties().stream()
+            .filter(entry -> entry.getValue().has("ipam"))
+            .map(entry -> name + "_" + entry.getKey())
+            .toList();
     JsonNode checks = Stack.yaml(FOLDER.resolve(name, "checks.yaml"));
     return new Project(
-        name, services, external, List.of(JSON.convertValue(checks, ProjectCheck[].class)));
+        name, services, external, fixed, List.of(JSON.convertValue(checks, ProjectCheck[].class)));
   }
 
   /** How many containers of a service run at rest. In these files, all servers have a restart. */

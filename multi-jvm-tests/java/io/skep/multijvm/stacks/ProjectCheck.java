@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     project's directory on the host, and null for outside
  * @param run the client's shell script, which may be repeated
  * @param right its output, with single spaces for all white space; null if only Compose tells
- * @param anonymous whether it writes to a volume without a name, which does not outlast "down"
+ * @param anonymous whether it writes to a volume without a name, which need not outlast "down"
  */
 record ProjectCheck(
     String name,

@@ -61,9 +61,15 @@ final class ProjectHost implements AutoCloseable {
   }
 
   Ran takeOver(Project project, int release) {
-    return hasSkep()
-        ? deploy(project, release, "--take-over")
-        : compose(project, release, "up", "-d", "--force-recreate");
+    if (!hasSkep()) {
+      return compose(project, release, "up", "-d", "--force-recreate");
+    }
+    // As the manual says: a host cannot have the same subnet twice.
+    for (String network : project.fixedNetworks()) {
+      compose(project, release, "stop").orThrow();
+      plain.engine().ok("network", "rm", network);
+    }
+    return deploy(project, release, "--take-over");
   }
 
   Ran down(Project project, int release) {

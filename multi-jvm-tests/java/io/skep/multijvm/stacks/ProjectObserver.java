@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -18,11 +19,15 @@ final class ProjectObserver {
   /** How long containers may take to run, and then their programs to give the right answers. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  private static final Pattern ADDRESS =
+      Pattern.compile("\\b(10|100|169|172|192|198)(\\.\\d+){3}(/\\d+)?");
+
   private static final String LOOK_UP =
       """
       for name in %s; do
-        timeout 3 nslookup -type=a $name. 2>/dev/null | grep -q ^Name: && echo "name: $name"
+        nslookup -type=a -timeout=15 -retry=5 $name. 2>&1 | grep -q ^Name: && echo "name: $name" &
       done
+      wait
       """;
 
   private final ProjectHost host;
@@ -74,9 +79,6 @@ final class ProjectObserver {
 
   private List<Fact> answers(ProjectCheck check, Step step, int release) {
     Set<String> marks = written.computeIfAbsent(check, first -> new TreeSet<>());
-    if (check.anonymous() && step == Step.RECREATE) {
-      marks.clear();
-    }
     marks.add(step.toString());
     Map<String, String> values =
         Map.of(
@@ -86,7 +88,8 @@ final class ProjectObserver {
             "M1", host.address(),
             "CLIENT", Lan.OUTSIDE);
     String about = project.service(check.about()).name();
-    String right = check.right() == null ? null : Answers.filled(check.right(), values);
+    String stated = check.anonymous() && step == Step.RECREATE ? null : check.right();
+    String right = stated == null ? null : Answers.filled(stated, values);
     List<String> said =
         ask(check, Answers.filled(check.run(), values))
             .map(ran -> (ran.out() + ran.err()).strip().replaceAll("\\s+", " "))
@@ -115,8 +118,7 @@ final class ProjectObserver {
     }
     return ran.out()
         .lines()
-        .map(line -> InsideView.PRIVATE_ADDRESS.matcher(line).replaceAll("<address>"))
-        .map(line -> line.replaceAll("<address>/\\d+", "<address>"))
+        .map(line -> ADDRESS.matcher(line).replaceAll("<address>"))
         .map(
             line -> line.replaceAll("\\b\\p{XDigit}{12}\\b", "<container>").replaceAll("\\s+", " "))
         .map(line -> line.split(":", 2))

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.skep.testbed.Ran;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,12 +24,13 @@ final class ProjectTrial {
   private final Side side;
   private final List<Project> projects;
   private final Map<Project, ProjectObserver> observers;
-  private final StringBuffer transcript = new StringBuffer();
+  private final Path log;
   private int release = 1;
 
-  private ProjectTrial(ProjectHost host, Side side, List<Project> projects) {
+  private ProjectTrial(ProjectHost host, Side side, List<Project> projects, Path log) {
     this.host = host;
     this.side = side;
+    this.log = log;
     this.projects = projects;
     this.observers =
         projects.stream()
@@ -49,7 +51,7 @@ final class ProjectTrial {
     List<Fact> facts = new ArrayList<>();
     for (List<Step> onOneHost : byHost(steps)) {
       try (ProjectHost host = new ProjectHost()) {
-        ProjectTrial trial = new ProjectTrial(host, side, projects);
+        ProjectTrial trial = new ProjectTrial(host, side, projects, log);
         try {
           if (side == Side.SKEP && onOneHost.contains(Step.DEPLOY)) {
             host.startSkep();
@@ -58,7 +60,7 @@ final class ProjectTrial {
           engine = host.host().engine().ok("version", "-f", "{{.Server.Version}}");
           onOneHost.forEach(step -> facts.addAll(trial.through(step)));
         } finally {
-          Files.writeString(log, trial.transcript + Site.logsOf(host.host()), CREATE, APPEND);
+          trial.note(Site.logsOf(host.host()));
         }
       }
     }
@@ -95,12 +97,20 @@ final class ProjectTrial {
 
   private List<Fact> through(Step step, Project project) {
     for (Ran ran : commands(step, project)) {
-      transcript.append(step + ": " + ran + "\n");
+      note(step + ": " + ran + "\n");
       if (ran.exit() != 0) {
         return List.of(new Fact(step, project.name() + "_all", "exit code", "" + ran.exit(), "0"));
       }
     }
     return observers.get(project).after(step, release);
+  }
+
+  private synchronized void note(String text) {
+    try {
+      Files.writeString(log, text, CREATE, APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private List<Ran> commands(Step step, Project project) {
