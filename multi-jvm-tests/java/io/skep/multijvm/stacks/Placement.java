@@ -52,7 +52,8 @@ record Placement(Step step, Snapshot before, Snapshot after) {
     return switch (step) {
       case UPDATE -> service.isUpdated();
       case ENGINE, DRAIN -> task.host().equals(Site.TROUBLED);
-      case DEPLOY, DAEMON, OUTAGE, RETURN -> false;
+      case RECREATE, FRESH, TAKEOVER, UPGRADE -> true;
+      case DEPLOY, REPEAT, DAEMON, OUTAGE, RETURN -> false;
     };
   }
 

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the spec of a service fit for another swarm. */
@@ -56,7 +55,7 @@ final class ServiceCopy {
   static Optional<String> renamedData(ServiceSpec copy) {
     String changing =
         "(?s).*\\.(Service\\.ID|Node\\.ID" + (copy.isGlobal() ? "|Task\\.Slot" : "") + ")\\b.*";
-    return Stream.ofNullable(copy.taskTemplate())
+    return Optional.ofNullable(copy.taskTemplate()).stream()
         .flatMap(task -> LocalVolumes.andPaths(task).stream())
         .filter(name -> name.contains("{{") && name.matches(changing))
         .findFirst();

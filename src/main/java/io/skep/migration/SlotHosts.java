@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -122,8 +122,8 @@ record SlotHosts(
   }
 
   /** Returns the slots that have tasks, and those that scaling up would add; at least one. */
-  private SortedSet<Long> slots() {
-    SortedSet<Long> slots =
+  private Set<Long> slots() {
+    Set<Long> slots =
         service.tasks().stream()
             .map(Inventory.Task::slot)
             .collect(Collectors.toCollection(TreeSet::new));
@@ -134,8 +134,8 @@ record SlotHosts(
     return slots;
   }
 
-  private SortedSet<Long> candidates() {
-    SortedSet<Long> slots = slots();
+  private Set<Long> candidates() {
+    Set<Long> slots = slots();
     if (hasDataPerSlot()) {
       LongStream.rangeClosed(1, slots.size() + (long) FURTHER_SLOTS).forEach(slots::add);
     }

@@ -160,7 +160,7 @@ final class StartDependencies {
     TaskSpec task = spec.taskTemplate();
     boolean keepsData =
         task != null
-            && (spec.writesToStorage() && !LocalVolumes.andPaths(task).isEmpty()
+            && ((spec.writesToStorage() && !LocalVolumes.andPaths(task).isEmpty())
                 || ClusterMount.of(task).stream().anyMatch(ClusterMount::writes));
     Optional<ContainerSpec> container = Optional.ofNullable(task).map(TaskSpec::containerSpec);
     String program =

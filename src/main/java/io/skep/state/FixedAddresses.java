@@ -35,7 +35,7 @@ public final class FixedAddresses {
 
   /** Goes by the spec, as the networks of a plan may have no allocation. */
   private static Stream<Subnet> subnets(SharedObjects shared, NetworkId id) {
-    return Stream.ofNullable(shared.networks().get(id))
+    return Optional.ofNullable(shared.networks().get(id)).stream()
         .map(network -> network.value().spec())
         .filter(NetworkSpec::spans)
         .flatMap(spec -> Stream.ofNullable(spec.pools()))

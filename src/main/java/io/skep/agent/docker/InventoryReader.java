@@ -34,7 +34,7 @@ record InventoryReader(EngineApi api, boolean local) {
       FoundContainer container = container(listed, listed);
       container.ports().forEach(port -> published.add(port.port()));
       boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
-      if (isTask && container.project().isEmpty()
+      if ((isTask && container.project().isEmpty())
           ? query.services().contains(container.service())
           : query.concerns(container)) {
         if (containers.size() == Inventory.MOST_CONTAINERS) {

@@ -6,6 +6,7 @@ import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.Node;
 import io.skep.model.Feature;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.Deployments;
 import io.skep.state.Endpoints;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -76,7 +78,6 @@ final class DeployedStacks {
   }
 
   private static Stream<String> hostname(Node node) {
-    return Stream.ofNullable(node.description())
-        .flatMap(said -> Stream.ofNullable(said.hostname()));
+    return Optional.ofNullable(node.description()).map(NodeDescription::hostname).stream();
   }
 }

@@ -45,8 +45,9 @@ record ControlPort(String host, int port) {
     try (Socket plain = connect(port);
         Socket tls =
             JoinTrust.unverified().getSocketFactory().createSocket(plain, host, port, true)) {
-      String request = "GET /control/v1/ca HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n";
-      tls.getOutputStream().write(request.formatted(this).getBytes(StandardCharsets.US_ASCII));
+      String request =
+          "GET /control/v1/ca HTTP/1.1\r\nHost: " + this + "\r\nConnection: close\r\n\r\n";
+      tls.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       Matcher root =
           CERTIFICATE.matcher(
               new String(

@@ -44,7 +44,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
     ServiceSpec spec = requireNonNull(step.to()).spec();
     List<Placed> containers =
         project.of(step).stream()
-            .sorted(Comparator.comparing(it -> it.container().slot()))
+            .sorted(Comparator.comparingLong(it -> it.container().slot()))
             .toList();
     List<Adopted> adopted = new ArrayList<>();
     for (int i = 0; i < containers.size(); i++) {
@@ -88,7 +88,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
   private List<Placed> newestFirst(ServiceStep step) {
     List<Placed> containers = nodes.containers();
     return nodes.view().tasksOf(step.id()).stream()
-        .sorted(Comparator.comparing(id -> -nodes.view().task(id).orElseThrow().createdIndex()))
+        .sorted(Comparator.comparingLong(id -> -nodes.view().task(id).orElseThrow().createdIndex()))
         .flatMap(
             id ->
                 containers.stream().filter(it -> it.container().name().endsWith("." + id.value())))

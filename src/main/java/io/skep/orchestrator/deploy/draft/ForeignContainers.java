@@ -16,6 +16,7 @@ import io.skep.state.Endpoints;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -28,11 +29,11 @@ record ForeignContainers(
   /** Returns the fixed ports that a step begins to publish. */
   static Stream<PortConfig> newPorts(ServiceStep step) {
     List<String> old =
-        Stream.ofNullable(step.from())
+        Optional.ofNullable(step.from()).stream()
             .flatMap(from -> Endpoints.ports(from.spec()).stream())
             .map(ForeignContainers::text)
             .toList();
-    return Stream.ofNullable(step.to())
+    return Optional.ofNullable(step.to()).stream()
         .flatMap(to -> Endpoints.ports(to.spec()).stream())
         .filter(port -> port.publishedPort() != 0 && !old.contains(text(port)));
   }

@@ -5,6 +5,7 @@ import io.skep.model.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 record ForeignNetworks(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
   /** Returns the subnets that the files give a network. */
   static Stream<String> subnets(NewNetwork network) {
-    return Stream.ofNullable(network.spec().pools())
+    return Optional.ofNullable(network.spec().pools()).stream()
         .flatMap(List::stream)
         .flatMap(pool -> Stream.<String>ofNullable(pool.subnet()));
   }
