@@ -112,12 +112,12 @@ final class MigrateBackCommand implements Callable<Integer> {
           host.progress(),
           "Docker Swarm comes back with the specs from before the move, and today's data.");
       if (inSkep && record.attachments().isEmpty()) {
-        record = record.with(new PlainContainers(host.skep().api()).attachments());
+        record = record.with(new PlainContainers(host.engine()).attachments());
       }
       record = host.folder().write(record.at(Stage.RETURNING));
     }
     if (inSkep) {
-      new PlainContainers(host.skep().api()).detachStopped(record.attachments());
+      new PlainContainers(host.engine()).detachStopped(record.attachments());
       host.skep().leave();
       host.progress().say("This host has left Skep");
     }

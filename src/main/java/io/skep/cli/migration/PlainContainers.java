@@ -7,6 +7,8 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.model.UrlText;
 import io.skep.model.socket.LoneEngine;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
  * The containers of a host that are no tasks. They keep running through a migration, but lose the
  * swarm's networks when their host leaves.
  *
- * @param api the engine under Docker Swarm, and the daemon under Skep
+ * @param api the engine, or Skep to connect containers to its networks
  */
 record PlainContainers(ApiClient api) {
   static final String TASK = "com.docker.swarm.task.id";
@@ -64,33 +66,34 @@ record PlainContainers(ApiClient api) {
                 + names);
   }
 
+  /** Asks the engine, which answers also while its swarm has no leader. */
   List<Attachment> attachments() {
-    Set<String> local =
-        api.get("/networks")
-            .valueStream()
-            .filter(network -> !network.path("Scope").asText().equals("swarm"))
-            .map(network -> network.path("Name").asText())
-            .collect(Collectors.toSet());
+    Set<String> local = new HashSet<>();
+    Map<String, String> swarmNames = new HashMap<>();
+    for (JsonNode network : api.get("/networks")) {
+      String name = network.path("Name").asText();
+      JsonNode labels = network.path("Labels");
+      if (labels.has("io.skep.network.id")) {
+        swarmNames.put(name, labels.path("io.skep.network.name").asText(name));
+      } else if (!network.path("Scope").asText().equals("swarm")) {
+        local.add(name);
+      }
+    }
     List<Attachment> attachments = new ArrayList<>();
-    all()
-        .filter(
-            it ->
-                it.at("/NetworkSettings/Networks")
-                    .propertyStream()
-                    .anyMatch(each -> !local.contains(each.getKey())))
-        .forEach(
-            container -> {
-              String id = container.path("Id").asText();
-              networks(id)
-                  .forEachEntry(
-                      (network, settings) -> {
-                        if (!local.contains(network)) {
-                          ObjectNode endpoint = settings.deepCopy();
-                          endpoint.retain("Aliases", "IPAMConfig", "DriverOpts");
-                          attachments.add(new Attachment(id, name(container), network, endpoint));
-                        }
-                      });
-            });
+    for (JsonNode container : all().toList()) {
+      String id = container.path("Id").asText();
+      for (Map.Entry<String, JsonNode> each : networks(id).properties()) {
+        if (!local.contains(each.getKey())) {
+          ObjectNode endpoint = each.getValue().deepCopy();
+          attachments.add(
+              new Attachment(
+                  id,
+                  name(container),
+                  swarmNames.getOrDefault(each.getKey(), each.getKey()),
+                  endpoint.retain("Aliases", "IPAMConfig", "DriverOpts")));
+        }
+      }
+    }
     return attachments;
   }
 
@@ -119,7 +122,7 @@ record PlainContainers(ApiClient api) {
     for (Attachment each : attachments) {
       try {
         if (present.contains(each.container()) && !networks(each.container()).has(each.network())) {
-          api.post(path(each, "connect"), request(each).set("EndpointConfig", each.endpoint()));
+          connect(each);
         }
       } catch (CommandFailed e) {
         lacking.add(
@@ -128,6 +131,21 @@ record PlainContainers(ApiClient api) {
       }
     }
     return lacking;
+  }
+
+  /** The engine shows a chosen address like a fixed one, and a task may have got it meanwhile. */
+  private void connect(Attachment attachment) {
+    ObjectNode endpoint = attachment.endpoint().deepCopy();
+    String path = path(attachment, "connect");
+    try {
+      api.post(path, request(attachment).set("EndpointConfig", endpoint));
+    } catch (CommandFailed e) {
+      if (!String.valueOf(e.getMessage()).matches("(?i).*(address|deadline exceeded).*")) {
+        throw e;
+      }
+      endpoint.remove("IPAMConfig");
+      api.post(path, request(attachment).set("EndpointConfig", endpoint));
+    }
   }
 
   private static String path(Attachment attachment, String action) {
