@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /** A Docker Swarm whose hosts have Skep installed, and the commands that move it. */
@@ -158,11 +161,29 @@ final class MovingSwarm implements AutoCloseable {
 
   /** Runs the command of each host, all at once. */
   void move() {
-    Threads.each(names, name -> Ran.of(LIMIT, command(name)).orThrow());
+    onAllHosts(this::command);
   }
 
   void moveBack() {
-    Threads.each(names, name -> run(name, "back", "--yes").orThrow());
+    onAllHosts(name -> migrate(name, List.of("back", "--yes")));
+  }
+
+  /** Ends at the first failure, as the other commands would wait for that host. */
+  private void onAllHosts(Function<String, ProcessBuilder> command) {
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    CompletableFuture<?>[] runs =
+        names.stream()
+            .map(
+                name ->
+                    CompletableFuture.runAsync(
+                            () -> Ran.of(LIMIT, command.apply(name)).orThrow(),
+                            Thread::startVirtualThread)
+                        .whenComplete(
+                            (_, failure) ->
+                                Optional.ofNullable(failure)
+                                    .ifPresent(failed::completeExceptionally)))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.anyOf(failed, CompletableFuture.allOf(runs)).join();
   }
 
   /** Runs a shell script as a client outside of the swarm. */

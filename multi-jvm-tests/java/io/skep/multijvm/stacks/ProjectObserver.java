@@ -22,13 +22,15 @@ final class ProjectObserver {
   private static final Pattern ADDRESS =
       Pattern.compile("\\b(10|100|169|172|192|198)(\\.\\d+){3}(/\\d+)?");
 
-  private static final String LOOK_UP =
-      """
+  private static String lookUp(String names) {
+    return """
       for name in %s; do
         nslookup -type=a -timeout=15 -retry=5 $name. 2>&1 | grep -q ^Name: && echo "name: $name" &
       done
       wait
-      """;
+      """
+        .formatted(names);
+  }
 
   private final ProjectHost host;
   private final Project project;
@@ -111,7 +113,7 @@ final class ProjectObserver {
 
   /** What a container sees of its surroundings, and which names of the project it can look up. */
   private List<Fact> inside(Step step, Service service, ProjectContainer container) {
-    String script = LOOK_UP.formatted(String.join(" ", project.hostNames())) + InsideView.script();
+    String script = lookUp(String.join(" ", project.hostNames())) + InsideView.script();
     Ran ran = container.run(script);
     if (ran.exit() != 0) {
       return List.of(new Fact(step, service.name(), "a look inside", ran.err().strip(), ""));

@@ -269,9 +269,9 @@ final class WholeSwarmMigrationTest {
 
   private static void create(DockerCli docker, String name, String options, String script) {
     String create =
-        "service create -d --no-resolve-image --init --endpoint-mode=dnsrr --name=%s %s busybox sh -c";
-    List<String> arguments =
-        new ArrayList<>(List.of(create.formatted(name, options).split(" ", -1)));
+        "service create -d --no-resolve-image --init --endpoint-mode=dnsrr --name=%s %s busybox sh -c"
+            .formatted(name, options);
+    List<String> arguments = new ArrayList<>(List.of(create.split(" ", -1)));
     arguments.add(script);
     docker.ok(arguments.toArray(String[]::new));
   }

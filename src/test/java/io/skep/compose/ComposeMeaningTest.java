@@ -110,8 +110,9 @@ final class ComposeMeaningTest {
         services:
           db: {image: a, %s}
           web: {image: a, restart: always, depends_on: {db: {condition: service_%s}}}
-        """;
-    ComposeStack stack = read(model.formatted(keys, awaited));
+        """
+            .formatted(keys, awaited);
+    ComposeStack stack = read(model);
     assertThat(service(stack, 0).findPath("Condition").asText()).isEqualTo(condition);
     assertThat(changes(stack))
         .hasSize(warns ? 1 : 0)

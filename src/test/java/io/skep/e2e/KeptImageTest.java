@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KeptImageTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final String PROJECT =
-      "services: {db: {image: '%s', restart: always, network_mode: none, volumes: [/data]}}";
+
+  private static String project(String image) {
+    return "services: {db: {image: '%s', restart: always, network_mode: none, volumes: [/data]}}"
+        .formatted(image);
+  }
 
   private static String container(DockerCli engine) {
     return engine.ok("ps", "-q", "-f", "name=shop_db").strip();
@@ -43,8 +46,7 @@ final class KeptImageTest {
       DockerCli engine = host.docker();
       String name = registry.name("latest");
       Path folder = Files.createDirectories(host.folder().resolve("shop"));
-      String file =
-          Files.writeString(folder.resolve("compose.yaml"), PROJECT.formatted(name)).toString();
+      String file = Files.writeString(folder.resolve("compose.yaml"), project(name)).toString();
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       registry.push(1, "latest");
       engine.ok("pull", name);
