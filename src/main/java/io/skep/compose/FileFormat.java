@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.spec.ComposeService;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -20,7 +21,7 @@ public enum FileFormat {
   public static final String KEY = "x-skep-format";
 
   /** The label of each service that was read as {@link #COMPOSE}. */
-  public static final String LABEL = "io.skep.format";
+  public static final String LABEL = ComposeService.FORMAT_LABEL;
 
   private final String word;
 

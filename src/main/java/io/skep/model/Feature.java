@@ -61,6 +61,8 @@ public enum Feature {
   /** An earlier leader would start the services beside the project. */
   TAKE_OVERS(4, "skep deploy --take-over"),
   ANONYMOUS_VOLUMES(4, "keeping anonymous volumes", "each task of a stack gets empty ones"),
+  /** An earlier leader would replace the tasks that have ended. */
+  RESTING_SERVICES(4, "not repeating an ended Compose service", "a rollback or undo runs it again"),
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),

@@ -73,6 +73,13 @@ public final class ServicePlanner implements Planner<ServiceId> {
    * Plans from all slots; returns how to get a window for the plans that follow, if there is one.
    */
   static Supplier<@Nullable Window> draft(ServiceContext service) {
+    if (service.service().rests() && !service.isJob()) {
+      SlotTasks.byNumber(service.view(), service.id()).stream()
+          .flatMap(slot -> slot.wanted().stream())
+          .forEach(
+              task -> service.draft().desire(task, TaskState.SHUTDOWN, service.desiredIndex()));
+      return () -> null;
+    }
     ServiceMode mode = service.service().spec().mode();
     if (mode == null || mode.replicated() != null) {
       List<SlotTasks> slots = new ReplicatedPlan(service).draft();

@@ -49,7 +49,7 @@ final class UpgradingPageTest {
       case EXEC_RECORDS -> "exec.md";
       case APPROVAL_ENDS -> "approvals.md";
       case REQUEST_RECORDS -> "recorded.md";
-      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES -> "deploy.md";
+      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES -> "deploy.md";
       case ONE_OFF_TASKS -> "run.md";
       case CANARIES -> "canaries.md";
       case DEVICES -> "devices.md#rights";

@@ -64,7 +64,9 @@ final class ServiceJudge {
           new HealthVerdict(
               State.IDLE,
               "taken-back",
-              "a deployment was taken back, and the job has not run since");
+              "a deployment was taken back, and the "
+                  + (job ? "job" : "service")
+                  + " has not run since");
       return new ServiceHealth(rests, 0, 0, 0, time.next());
     }
     List<SlotHistory> slots =

@@ -48,8 +48,30 @@ public record ServiceStep(
    * A spec with its registry credentials.
    *
    * @param revision the one that had this spec; 0 if none had
+   * @param ending how a service of Compose had ended with it; null if it had not, and before format
+   *     4
    */
-  public record Version(ServiceSpec spec, @Nullable Sealed registryAuth, long revision) {}
+  public record Version(
+      ServiceSpec spec,
+      @Nullable Sealed registryAuth,
+      long revision,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Ending ending) {
+    /** One with which the service is to run. */
+    public Version(ServiceSpec spec, @Nullable Sealed registryAuth, long revision) {
+      this(spec, registryAuth, revision, null);
+    }
+
+    /** Returns it with another spec. */
+    public Version withSpec(ServiceSpec other) {
+      return new Version(other, registryAuth, revision, ending);
+    }
+  }
+
+  /** How a service has ended that its restart policy does not start again. */
+  public enum Ending {
+    COMPLETED,
+    FAILED
+  }
 
   /** Copies the list. */
   public ServiceStep {
@@ -95,7 +117,7 @@ public record ServiceStep(
 
   /** Returns the step with another spec to give the service. */
   public ServiceStep withSpec(ServiceSpec spec) {
-    Version next = new Version(spec, Objects.requireNonNull(to).registryAuth(), to.revision());
+    Version next = Objects.requireNonNull(to).withSpec(spec);
     return new ServiceStep(id, name, action, from, next, dependencies, successor, fallback);
   }
 

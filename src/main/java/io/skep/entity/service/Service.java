@@ -151,14 +151,22 @@ public record Service(
   }
 
   /**
-   * Whether it is a job that has got its spec back from a deployment, and must not run for that.
+   * Whether it has got its spec back from a deployment, and must not run for that: a job, or a
+   * service of Compose that had ended.
    */
   public boolean rests() {
-    return spec.runsToCompletion() && isTakenBack();
+    return spec.runsToCompletion()
+        ? isTakenBack()
+        : hasMessage(UpdateStatus.HAD_COMPLETED) || hasMessage(UpdateStatus.HAD_FAILED);
   }
 
   private boolean isTakenBack() {
-    return updateStatus != null && UpdateStatus.TAKEN_BACK.equals(updateStatus.message());
+    return hasMessage(UpdateStatus.TAKEN_BACK);
+  }
+
+  /** Whether its update status has this message. */
+  public boolean hasMessage(String message) {
+    return updateStatus != null && message.equals(updateStatus.message());
   }
 
   boolean hasRolledBack() {

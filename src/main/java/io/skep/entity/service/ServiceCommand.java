@@ -14,8 +14,15 @@ public sealed interface ServiceCommand {
    * objects.
    *
    * @param registryAuth the registry credentials for its image, null if none are needed
+   * @param rest the update status with which it {@link Service#rests}; null if it runs
    */
-  record CreateService(ServiceSpec spec, @Nullable Sealed registryAuth) implements ServiceCommand {
+  record CreateService(ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus rest)
+      implements ServiceCommand {
+    /** Creates a service that runs. */
+    public CreateService(ServiceSpec spec, @Nullable Sealed registryAuth) {
+      this(spec, registryAuth, null);
+    }
+
     /** Creates a service whose image needs no credentials. */
     public CreateService(ServiceSpec spec) {
       this(spec, null);
@@ -28,9 +35,14 @@ public sealed interface ServiceCommand {
    * @param spec may lack the number of replicas if it asks for autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the registry credentials from now on; null removes the present ones
+   * @param rest the update status with which it {@link Service#rests}; null if it runs
    */
   record UpdateService(
-      ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth, Source source)
+      ServiceSpec spec,
+      long expectedRevision,
+      @Nullable Sealed registryAuth,
+      Source source,
+      @Nullable UpdateStatus rest)
       implements ServiceCommand {
     /** Where the client has the spec from. */
     public enum Source {
@@ -38,6 +50,12 @@ public sealed interface ServiceCommand {
       DECLARED,
       /** It has read the service's spec and changed it, as {@code docker service scale} does. */
       EDITED
+    }
+
+    /** Replaces the spec with one that runs. */
+    public UpdateService(
+        ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth, Source source) {
+      this(spec, expectedRevision, registryAuth, source, null);
     }
 
     /** Replaces the spec with a declared one. */

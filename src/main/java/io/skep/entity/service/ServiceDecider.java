@@ -94,7 +94,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   private static ServiceEvent with(ServiceEvent event, ServiceAddresses addresses) {
     return switch (event) {
       case ServiceCreated it ->
-          new ServiceCreated(it.spec(), it.registryAuth(), addresses, it.declared());
+          new ServiceCreated(it.spec(), it.registryAuth(), addresses, it.declared(), it.rest());
       case ServiceUpdated it ->
           new ServiceUpdated(
               it.spec(),
@@ -103,7 +103,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
               it.automatic(),
               it.declared(),
               it.minor(),
-              it.canaries());
+              it.canaries(),
+              it.rest());
       case ServiceRolledBack it ->
           new ServiceRolledBack(
               it.spec(),
@@ -124,7 +125,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (state == null) {
       Replicated declared =
           Autoscaling.isAsked(spec) ? new Replicated(AutomatedSpecs.named(command.spec())) : null;
-      return Decision.accept(new ServiceCreated(spec, command.registryAuth(), null, declared));
+      return Decision.accept(
+          new ServiceCreated(spec, command.registryAuth(), null, declared, command.rest()));
     }
     return !state.removed() && state.revision() == 1 && state.spec().equals(spec)
         ? Decision.nothing()
@@ -253,7 +255,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         created.spec(),
         null,
         1,
-        null,
+        created.rest(),
         meta.time(),
         meta.time(),
         false,
@@ -297,7 +299,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         event.spec(),
         changes ? before.spec() : kept,
         revision,
-        canaries == null ? null : canaries.status("waiting for canaries"),
+        canaries == null ? event.rest() : canaries.status("waiting for canaries"),
         before.createdAt(),
         meta.time(),
         false,

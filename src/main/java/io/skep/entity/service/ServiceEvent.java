@@ -24,13 +24,24 @@ public sealed interface ServiceEvent {
    * @param registryAuth the registry credentials for its image, null if none are needed
    * @param declared the replicas that the user has named for an autoscaled service; null for other
    *     services, and in events of earlier releases
+   * @param rest the update status with which it {@link Service#rests}; null if it runs
    */
   record ServiceCreated(
       ServiceSpec spec,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sealed registryAuth,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UpdateStatus rest)
       implements ServiceEvent {
+    /** An event of a service that runs. */
+    public ServiceCreated(
+        ServiceSpec spec,
+        @Nullable Sealed registryAuth,
+        @Nullable ServiceAddresses addresses,
+        @Nullable Replicated declared) {
+      this(spec, registryAuth, addresses, declared, null);
+    }
+
     /** An event of a service without autoscaling. */
     public ServiceCreated(
         ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable ServiceAddresses addresses) {
@@ -54,6 +65,7 @@ public sealed interface ServiceEvent {
    * @param minor set if a user's update of an automated service is no change of the application;
    *     null before format 3
    * @param canaries null if the update has nothing to do with canaries, and before format 3
+   * @param rest the update status with which it {@link Service#rests}; null if it runs
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -62,7 +74,8 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Automatic automatic,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Minor minor,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CanaryStep canaries)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CanaryStep canaries,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UpdateStatus rest)
       implements ServiceEvent {
     /** The ways in which a user's update can leave the application as it is. */
     public enum Minor {
@@ -73,6 +86,18 @@ public sealed interface ServiceEvent {
        * the time of the last update stay.
        */
       NOTE
+    }
+
+    /** An update of a service that runs. */
+    public ServiceUpdated(
+        ServiceSpec spec,
+        @Nullable Sealed registryAuth,
+        @Nullable ServiceAddresses addresses,
+        @Nullable Automatic automatic,
+        @Nullable Replicated declared,
+        @Nullable Minor minor,
+        @Nullable CanaryStep canaries) {
+      this(spec, registryAuth, addresses, automatic, declared, minor, canaries, null);
     }
 
     /** An update without canaries. */

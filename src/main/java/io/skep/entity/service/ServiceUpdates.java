@@ -43,7 +43,8 @@ final class ServiceUpdates {
     }
     CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
     return Optional.of(
-        new ServiceUpdated(next, update.registryAuth(), null, null, declared, minor, step));
+        new ServiceUpdated(
+            next, update.registryAuth(), null, null, declared, minor, step, update.rest()));
   }
 
   /** Returns the event of an automatic change. */

@@ -12,7 +12,15 @@ import org.jspecify.annotations.Nullable;
 public final class ComposeService {
   public static final String LABEL = "io.skep.compose.service";
 
+  /** The service label that has the value {@code compose} in a stack that is read as Compose. */
+  public static final String FORMAT_LABEL = "io.skep.format";
+
   private ComposeService() {}
+
+  /** Whether it comes from a Compose file, even if its tasks keep Swarm's rules. */
+  public static boolean isOfComposeFile(ServiceSpec spec) {
+    return spec.label(FORMAT_LABEL).filter("compose"::equals).isPresent();
+  }
 
   /** Whether the task has the label. */
   public static boolean is(TaskSpec task) {

@@ -18,6 +18,12 @@ public record UpdateStatus(
   /** The message of a rollback by which a deployment is taken back. */
   public static final String TAKEN_BACK = "deployment taken back";
 
+  /** The same for a service of Compose that had completed, and so does not run again. */
+  public static final String HAD_COMPLETED = "deployment taken back; it had completed before";
+
+  /** The same for one that had failed, which only the next deployment starts. */
+  public static final String HAD_FAILED = "deployment taken back; it had failed before";
+
   /** Creates a status. */
   public UpdateStatus(
       UpdateState state,

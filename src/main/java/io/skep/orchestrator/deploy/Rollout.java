@@ -111,7 +111,10 @@ public record Rollout(
       case CREATE -> {
         Version to = requireNonNull(step.to());
         yield Optional.of(
-            new CreateService(to.spec().withoutLabel(RebalanceLabel.LABEL), to.registryAuth()));
+            new CreateService(
+                to.spec().withoutLabel(RebalanceLabel.LABEL),
+                to.registryAuth(),
+                EndedServices.rest(to.ending(), now)));
       }
       case REMOVE -> service(step).map(_ -> new RemoveService());
       case UPDATE -> service(step).flatMap(present -> update(step, present));
@@ -119,9 +122,12 @@ public record Rollout(
     };
   }
 
-  private static Optional<ServiceCommand> update(ServiceStep step, Service present) {
+  private Optional<ServiceCommand> update(ServiceStep step, Service present) {
     Version to = requireNonNull(step.to());
-    ServiceCommand update = new UpdateService(to.spec(), present.revision(), to.registryAuth());
+    UpdateStatus rest = EndedServices.rest(EndedServices.afterUpdate(present, to), now);
+    ServiceCommand update =
+        new UpdateService(
+            to.spec(), present.revision(), to.registryAuth(), UpdateService.Source.DECLARED, rest);
     return Optional.of(update)
         .filter(
             _ ->
@@ -138,11 +144,13 @@ public record Rollout(
             && Objects.equals(to.registryAuth(), present.registryAuth())
             && (!isJob || JobOutcome.isComplete(view, step.id()));
     UpdateStatus status =
-        new UpdateStatus(
-            isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,
-            now,
-            isJob ? now : null,
-            UpdateStatus.TAKEN_BACK);
+        Objects.requireNonNullElse(
+            EndedServices.rest(EndedServices.afterRevert(view, step, step.id()), now),
+            new UpdateStatus(
+                isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,
+                now,
+                isJob ? now : null,
+                UpdateStatus.TAKEN_BACK));
     return isThere || to.revision() == present.revision()
         ? Optional.empty()
         : Optional.of(

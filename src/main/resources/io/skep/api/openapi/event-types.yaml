@@ -39,7 +39,10 @@ components:
       properties:
         conditions: { description: all conditions that the node has now }
     NodeRemovedData: { description: A node was removed. }
-    ServiceCreatedData: { description: "A service was created, with revision 1." }
+    ServiceCreatedData:
+      description: A service was created, with revision 1.
+      properties:
+        rest: { description: "its update status, if it had ended and does not run again" }
     ServiceUpdatedData:
       description: The spec of a service was replaced.
       properties:
@@ -50,6 +53,7 @@ components:
           description: >-
             set if a user's update of an automated service leaves the application as it is
         canaries: { description: "whether it starts, keeps, replaces or ends canaries" }
+        rest: { description: "its update status, if it had ended and does not run again" }
     ServiceRolledBackData:
       description: A service went back to an earlier spec.
       properties:

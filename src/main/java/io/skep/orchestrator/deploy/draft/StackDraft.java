@@ -30,11 +30,13 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.NetworkSpecs;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackPayload;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.deploy.EndedServices;
 import io.skep.orchestrator.deploy.JobOutcome;
 import io.skep.state.Deployments;
 import io.skep.state.SlotHistory;
@@ -256,7 +258,7 @@ public final class StackDraft {
                         id,
                         service.name(),
                         Action.UPDATE,
-                        version(present),
+                        version(view, id),
                         new Version(
                             restarted(
                                 service, id, present, DeclaredSpec.inOrderOf(present.spec(), spec)),
@@ -282,10 +284,15 @@ public final class StackDraft {
             .filter(Dependency::restart)
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
             .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
-    return (isDue || isStuck(id, present) || isDown(id, present))
-            && task.equals(present.spec().taskTemplate())
-        ? spec.withTaskTemplate(task.withForceUpdate(task.forceUpdate() + 1))
-        : spec;
+    boolean isSame = task.equals(present.spec().taskTemplate());
+    boolean isForced = isSame && (isDue || isStuck(id, present) || isDown(id, present));
+    if (isSame && !isForced) {
+      return spec;
+    }
+    return spec.withTaskTemplate(
+        task.withForceUpdate(
+            EndedServices.forceUpdate(view, id, task, isDue)
+                .orElse(task.forceUpdate() + (isForced ? 1 : 0))));
   }
 
   /** Each encryption has another result, which would pass for new credentials. */
@@ -297,8 +304,10 @@ public final class StackDraft {
         : tools.box().seal(sent);
   }
 
-  static Version version(Service service) {
-    return new Version(service.spec(), service.registryAuth(), service.revision());
+  static Version version(SwarmView view, ServiceId id) {
+    Service service = view.service(id).orElseThrow().value();
+    return new Version(
+        service.spec(), service.registryAuth(), service.revision(), EndedServices.of(view, id));
   }
 
   private boolean isOfStack(Service service) {
@@ -317,7 +326,7 @@ public final class StackDraft {
               id,
               name,
               Action.REMOVE,
-              version(service),
+              version(view, id),
               null,
               List.of(),
               new ServiceId(tools.ids().get())));
@@ -358,6 +367,9 @@ public final class StackDraft {
 
   /** Whether it is a service of Compose that has ended badly, and that no policy starts again. */
   private boolean isDown(ServiceId id, Service service) {
+    if (service.rests()) {
+      return service.hasMessage(UpdateStatus.HAD_FAILED);
+    }
     List<Task> current =
         SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
     return ComposeService.is(DeclaredSpec.task(service.spec()))

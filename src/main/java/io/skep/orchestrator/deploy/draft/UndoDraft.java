@@ -15,6 +15,7 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.deploy.EndedServices;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.orchestrator.deploy.VolumeSteps;
@@ -141,7 +142,7 @@ public final class UndoDraft {
                 id,
                 step.name(),
                 Action.REMOVE,
-                StackDraft.version(present),
+                StackDraft.version(view, id),
                 null,
                 step.dependencies(),
                 new ServiceId(ids.get())))
@@ -159,7 +160,13 @@ public final class UndoDraft {
       return problem(
           step, "it has another " + String.join(", ", conflicts) + " since; undo that first");
     }
-    Version target = Reversal.target(step, present);
+    Version merged = Reversal.target(step, present);
+    Version target =
+        new Version(
+            merged.spec(),
+            merged.registryAuth(),
+            merged.revision(),
+            EndedServices.afterRevert(view, step, id));
     if (target.spec().equals(present.spec())) {
       return Optional.empty();
     }
@@ -170,7 +177,7 @@ public final class UndoDraft {
             id,
             step.name(),
             action,
-            StackDraft.version(present),
+            StackDraft.version(view, id),
             target,
             step.dependencies(),
             null));
@@ -194,7 +201,7 @@ public final class UndoDraft {
         step.name(),
         step.action(),
         step.from(),
-        new Version(spec, to.registryAuth(), to.revision()),
+        to.withSpec(spec),
         step.dependencies(),
         step.successor());
   }

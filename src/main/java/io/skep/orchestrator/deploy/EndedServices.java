@@ -1,0 +1,149 @@
+package io.skep.orchestrator.deploy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Ending;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.SlotHistory;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service of Compose that had ended before a deployment gets its spec back without running, as a
+ * job does: it {@link Service#rests}. It may be a seed or a migration, whose repetition can damage
+ * data. The deployment notes the ending, since the tasks that show it may be removed.
+ */
+public final class EndedServices {
+  private EndedServices() {}
+
+  /** Returns how the service has ended; null if a task of it runs, or is yet to run. */
+  public static @Nullable Ending of(SwarmView view, ServiceId id) {
+    Service service = view.service(id).orElseThrow().value();
+    if (!mayRest(view, service.spec())) {
+      return null;
+    }
+    if (service.rests()) {
+      return noted(service);
+    }
+    List<Task> tasks = lastTasks(view, id, _ -> true);
+    if (tasks.isEmpty() || !tasks.stream().allMatch(EndedServices::isLast)) {
+      return null;
+    }
+    return tasks.stream().anyMatch(EndedServices::isComplete) ? Ending.COMPLETED : Ending.FAILED;
+  }
+
+  /** Returns the ending with which a step that reverts leaves this service; null if it runs. */
+  public static @Nullable Ending afterRevert(SwarmView view, ServiceStep step, ServiceId id) {
+    Version to = requireNonNull(step.to());
+    ServiceSpec target = Reversal.target(step, view.service(id).orElseThrow().value()).spec();
+    if (!mayRest(view, target)) {
+      return null;
+    }
+    if (!Objects.equals(target.taskTemplate(), to.spec().taskTemplate())) {
+      // A later change stays, which may have made a server of it.
+      return of(view, id) == null ? null : to.ending();
+    }
+    if (to.ending() != null) {
+      return to.ending();
+    }
+    // It may have completed after the plan was made, or before a paused update.
+    List<Task> tasks =
+        lastTasks(
+            view,
+            id,
+            task -> task.revision() <= to.revision() && task.spec().equals(target.taskTemplate()));
+    return (!tasks.isEmpty() && tasks.stream().allMatch(EndedServices::isComplete))
+        ? Ending.COMPLETED
+        : null;
+  }
+
+  /** A service goes on resting if an update leaves its tasks as they would be. */
+  static @Nullable Ending afterUpdate(Service present, Version to) {
+    ServiceSpec spec = present.spec();
+    boolean isSame =
+        Objects.equals(spec.taskTemplate(), to.spec().taskTemplate())
+            && Objects.equals(spec.mode(), to.spec().mode())
+            && Objects.equals(spec.endpointSpec(), to.spec().endpointSpec());
+    return (to.ending() == null && isSame) ? noted(present) : to.ending();
+  }
+
+  /** Returns the update status with which a service rests; null without an ending. */
+  static @Nullable UpdateStatus rest(@Nullable Ending ending, Instant now) {
+    return ending == null
+        ? null
+        : new UpdateStatus(
+            UpdateState.ROLLBACK_COMPLETED,
+            now,
+            now,
+            ending == Ending.COMPLETED ? UpdateStatus.HAD_COMPLETED : UpdateStatus.HAD_FAILED);
+  }
+
+  /**
+   * Returns the count of forced updates for a resting service that gets the spec of its last tasks
+   * again; empty for any other. They count as up to date if they have completed, and else must not.
+   *
+   * @param mustRun whether it has to run even if they have completed
+   */
+  public static OptionalLong forceUpdate(
+      SwarmView view, ServiceId id, TaskSpec spec, boolean mustRun) {
+    if (noted(view.service(id).orElseThrow().value()) == null) {
+      return OptionalLong.empty();
+    }
+    List<Task> tasks =
+        lastTasks(view, id, _ -> true).stream()
+            .filter(task -> task.spec().withForceUpdate(spec.forceUpdate()).equals(spec))
+            .toList();
+    int more = (mustRun || !tasks.stream().allMatch(EndedServices::isComplete)) ? 1 : 0;
+    return tasks.stream().mapToLong(task -> task.spec().forceUpdate() + more).max();
+  }
+
+  private static @Nullable Ending noted(Service service) {
+    if (service.hasMessage(UpdateStatus.HAD_COMPLETED)) {
+      return Ending.COMPLETED;
+    }
+    return service.hasMessage(UpdateStatus.HAD_FAILED) ? Ending.FAILED : null;
+  }
+
+  private static boolean mayRest(SwarmView view, ServiceSpec spec) {
+    return view.allows(Feature.RESTING_SERVICES)
+        && ComposeService.isOfComposeFile(spec)
+        && !spec.isGlobal()
+        && !spec.runsToCompletion()
+        && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts();
+  }
+
+  /** Whether it is over, and its restart policy lets no other follow. */
+  private static boolean isLast(Task task) {
+    RestartPolicy policy = RestartPolicy.of(task.spec());
+    if (policy.neverRestarts()) {
+      return task.state().isTerminal() || !task.isWanted();
+    }
+    return !policy.alwaysRestarts()
+        && (isComplete(task) || (!task.isWanted() && task.outcome().isError()));
+  }
+
+  private static boolean isComplete(Task task) {
+    return task.state() == TaskState.COMPLETE;
+  }
+
+  private static List<Task> lastTasks(SwarmView view, ServiceId id, Predicate<Task> filter) {
+    return SlotHistory.of(view, id, filter).stream().map(slot -> slot.current().task()).toList();
+  }
+}
