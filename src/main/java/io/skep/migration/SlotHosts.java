@@ -77,7 +77,9 @@ record SlotHosts(
   }
 
   private boolean isUnsure() {
-    return !sources().isEmpty() && !ofTasks().keySet().containsAll(slots());
+    return source.nodes().size() != 1
+        && !sources().isEmpty()
+        && !ofTasks().keySet().containsAll(slots());
   }
 
   private SortedMap<Long, String> ofTasks() {
@@ -93,11 +95,16 @@ record SlotHosts(
    * several hosts, may have failed there for lack of its data.
    */
   private Optional<String> ofTasks(long slot) {
-    if (source.nodes().size() == 1) {
-      return Optional.of(source.nodes().getFirst().hostname());
-    }
     List<Inventory.Task> started =
         service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
+    if (source.nodes().size() == 1) {
+      // A slot that has found no room must not take the port of one that has written.
+      return Optional.of(source.nodes().getFirst().hostname())
+          .filter(
+              _ ->
+                  !started.isEmpty()
+                      || service.tasks().stream().noneMatch(Inventory.Task::started));
+    }
     boolean oneHost = started.stream().map(Inventory.Task::node).distinct().count() == 1;
     return started.stream()
         .filter(Inventory.Task::runs)

@@ -81,6 +81,16 @@ final class SlotHostsTest {
     assertThat(hosts(created(old.step("db", joined, WHOLE, found)))).isEqualTo("1=w1");
   }
 
+  /** Slot 1 got the only port, and did not find the data that slot 2 had kept under its name. */
+  @Test
+  void onOneHostTheSlotThatRanHasTheFirstChoice() {
+    old.source.nodes().removeIf(node -> !node.manages());
+    old.addWith("mq", "app", volume("data"), replicas(2), "1@:pending", "2@m1:running");
+    old.addWith("off", "app", volume("data"), replicas(0));
+    assertThat(hosts(old.copy("mq"))).isEqualTo("2=m1");
+    assertThat(hosts(old.copy("off"))).isEqualTo("1=m1");
+  }
+
   @Test
   void aSlotWaitsUntilAllHostsHaveAnsweredAndALaterImportReleasesIt() {
     old.addWith("db", "app", volume("data"), replicas(0));
