@@ -70,6 +70,17 @@ class StackEndedServicesTest {
   }
 
   @Test
+  void awaitingASeedThatIsDeployedIsRefusedWithTheRemedy() {
+    deploy(seed("job:1"));
+    String awaiting =
+        "web: {image: 'web:1', depends_on: {seed: {condition: service_completed_successfully}}}\n";
+    assertThat(draft(seed("job:1") + awaiting).problems())
+        .singleElement()
+        .asString()
+        .contains("mode change is not allowed", "awaits its completion; remove it first");
+  }
+
+  @Test
   void aCancelStopsTheNewRunAndStartsNone() {
     deploy(seed("job:1"));
     DeploymentId id = bench.start(draft(seed("web:1")));

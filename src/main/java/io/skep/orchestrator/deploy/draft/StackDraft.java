@@ -27,11 +27,13 @@ import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.NetworkSpecs;
+import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackPayload;
 import io.skep.model.stack.StackService;
@@ -218,6 +220,16 @@ public final class StackDraft {
     if (present != null && present.awaitsPromotion()) {
       problem.accept(
           "canaries of an earlier update wait; promote them or roll the service back first");
+    }
+    String mode = ServiceMode.nameOf(ServiceSpecs.stored(service.spec(), service.name()).mode());
+    if (present != null && !mode.equals(ServiceMode.nameOf(present.spec().mode()))) {
+      problem.accept(
+          "service mode change is not allowed: the files make it %s%s; remove it first, or rename it"
+              .formatted(
+                  mode,
+                  service.spec().runsToCompletion()
+                      ? ", by its mode or by a service that awaits its completion"
+                      : ""));
     }
     ServiceSpec sent =
         DeclaredSpec.linked(
