@@ -107,6 +107,8 @@ final class WholeSwarmMigrationTest {
           .until(() -> swarm.slots("kv").size() == 3 && !swarm.slots("db").isEmpty());
       assertThat(swarm.slots("db")).containsExactly("1@w1");
       assertThat(swarm.slots("kv")).isEqualTo(slots);
+      // An engine that left together with its last peer came back without overlay networks.
+      swarm.names().forEach(host -> assertThat(page(swarm, host)).startsWith("row row row"));
       assertThat(nodes(docker)).isEqualTo(nodes);
       assertThat(settings(docker)).isEqualTo(settings);
       assertThat(docker.ok("swarm", "ca")).isEqualTo(root);

@@ -127,6 +127,11 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
       throw new CommandFailed(
           "Docker Swarm's state is back, but locked. Restart the engine, and run this again");
     }
+    if (!new EngineGossip(engine, progress).isPortFree()) {
+      throw new CommandFailed(
+          "Docker Swarm's state is back, but port %d is taken. Restart the engine, and run this again"
+              .formatted(EngineGossip.PORT));
+    }
     ObjectNode request = directory.addresses();
     boolean manages = directory.node().isManager();
     if (manages) {

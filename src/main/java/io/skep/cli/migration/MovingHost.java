@@ -53,8 +53,17 @@ record MovingHost(
     }
     if (docker.isInSwarm()) {
       plain.detachStopped(host.attachments());
+      EngineGossip gossip = new EngineGossip(engine, progress);
+      if (!host.movesFirst()) {
+        gossip.awaitTurn(host.membership().path("NodeAddr").asText());
+      }
       docker.leave();
       progress.say("This host has left Docker Swarm");
+      if (!gossip.isPortFree()) {
+        progress.say(
+            "warning: the engine keeps port %d until it restarts, so Skep gossips on another"
+                .formatted(EngineGossip.PORT));
+      }
     }
     return host;
   }

@@ -1,0 +1,59 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The gossip among the engines of Docker Swarm. An engine whose last peer leaves at the same moment
+ * keeps the gossip's port until it restarts, and then has no overlay networks in any swarm.
+ */
+record EngineGossip(ApiClient engine, Progress progress) {
+  static final int PORT = 7946;
+
+  private static final Duration LIMIT = Duration.ofSeconds(8);
+
+  /** Lets the host with the highest address leave after all others. */
+  void awaitTurn(String address) {
+    Optional<String> _ =
+        progress.await(
+            LIMIT,
+            () -> {
+              List<String> peers = peers();
+              return peers.size() > 1 && peers.getLast().equals(address)
+                  ? List.of("the other hosts to leave Docker Swarm")
+                  : List.of();
+            });
+  }
+
+  private List<String> peers() {
+    for (JsonNode network : engine.get("/networks")) {
+      if (network.path("Ingress").asBoolean()) {
+        JsonNode details = engine.get("/networks/" + network.path("Id").asText());
+        return details.path("Peers").findValuesAsText("IP").stream().distinct().sorted().toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** Whether the port is free, or becomes so within seconds. */
+  boolean isPortFree() {
+    return progress
+        .await(
+            Duration.ofSeconds(3),
+            () -> {
+              try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(PORT));
+                return List.of();
+              } catch (IOException e) {
+                return List.of("port " + PORT);
+              }
+            })
+        .isEmpty();
+  }
+}
