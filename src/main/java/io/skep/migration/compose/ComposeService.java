@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.StartAfter;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import java.math.BigDecimal;
@@ -295,7 +297,13 @@ final class ComposeService {
       String[] paths = field.split("=");
       JsonNode value = take(from, paths[0]);
       if (value instanceof ObjectNode map) {
-        map.remove(List.of(StackSpec.NAMESPACE, StackSpec.IMAGE, NetworkSpec.VXLANS));
+        map.remove(
+            List.of(
+                StackSpec.NAMESPACE,
+                StackSpec.IMAGE,
+                NetworkSpec.VXLANS,
+                DataHosts.LABEL,
+                StartAfter.LABEL));
       }
       if (value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty()) {
         JsonPointer place = JsonPointer.compile("/" + paths[1]);
