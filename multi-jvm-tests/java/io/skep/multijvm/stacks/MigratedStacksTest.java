@@ -94,6 +94,10 @@ final class MigratedStacksTest {
     String text = Files.readString(folder.resolve("stack.yaml"));
     if (swarm.others().isEmpty()) {
       text = text.replace("node.role == worker", "node.role == manager");
+      if (stack.name().equals("rabbitmq")) {
+        // Its port is there once, and Docker Swarm gives it to any slot after a restart.
+        text = text.replace("replicas: 3", "replicas: 1");
+      }
       if (stack.name().equals("etcd")) {
         text =
             text.replace("max_replicas_per_node: 1", "")
