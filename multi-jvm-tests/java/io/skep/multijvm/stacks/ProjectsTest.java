@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import io.skep.tiers.Divisible;
+import io.skep.tiers.Share;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,11 +20,17 @@ import org.junit.jupiter.api.Timeout;
 class ProjectsTest {
 
   @Test
+  @Divisible(2)
   void allProjectsDifferFromDockerComposeOnlyAsDocumented() {
     assumeTrue(
         Ran.isOnPath("apt-get") && Ran.isOnPath("micromamba"),
         "the images need apt-get and micromamba");
-    assertThat(Compare.run("--peer=compose"))
+    List<String> projects = Share.slice(Project.names());
+    assertThat(
+            Compare.run(
+                "--peer=compose",
+                "--stacks=" + String.join(",", projects),
+                "--out=target/compare-" + projects.getFirst()))
         .as("the exit code; the output has the findings")
         .isZero();
   }
