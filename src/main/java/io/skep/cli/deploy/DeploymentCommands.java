@@ -91,7 +91,8 @@ public final class DeploymentCommands {
       @Mixin ApiClientOptions api,
       @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
     try (ApiClient client = api.connect()) {
-      return DeploymentWatch.exitCode(followed(api, client, client.get(path(which))));
+      JsonNode found = new DeploymentWatch(client, RolloutOptions.text(spec, api)).find(which);
+      return DeploymentWatch.exitCode(followed(api, client, found));
     }
   }
 

@@ -14,11 +14,13 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** Follows a deployment to its end, with a line for each step. It outlasts a failover. */
 final class DeploymentWatch {
   static final String PATH = "/skep/v1/deployments";
 
+  private static final String NO_LEADER = "does not have a leader";
   private static final int ROLLED_BACK = 3;
   private static final int FAILED = 4;
   private static final int UNKNOWN = 5;
@@ -65,13 +67,25 @@ final class DeploymentWatch {
     }
   }
 
+  /**
+   * Returns the deployment with this ID, or a stack's newest. It waits only for a leader, so that a
+   * wrong socket or a worker fails at once.
+   */
+  ObjectNode find(String which) {
+    return get(which, failure -> String.valueOf(failure.getMessage()).contains(NO_LEADER));
+  }
+
   private ObjectNode patiently(String id) {
+    return get(id, failure -> failure.status() == 0 || failure.status() >= 500);
+  }
+
+  private ObjectNode get(String id, Predicate<CommandFailed> passes) {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
         return (ObjectNode) client.get(PATH + "/" + UrlText.encode(id));
       } catch (CommandFailed failure) {
-        if ((failure.status() != 0 && failure.status() < 500) || System.nanoTime() - end > 0) {
+        if (!passes.test(failure) || System.nanoTime() - end > 0) {
           throw failure;
         }
         say("", "waiting for the manager: " + failure.getMessage());
