@@ -127,6 +127,20 @@ class StackEndedServicesTest {
   }
 
   @Test
+  void aPrunedJobComesBackWithoutARunAndRunsWithTheNextRelease() {
+    String awaiting =
+        "web: {image: 'web:%d', restart: always,"
+            + " depends_on: {seed: {condition: service_completed_successfully}}}\n";
+    deploy(seed("job:1") + awaiting.formatted(1));
+    undo(deploy(NEXT_WEB));
+    assertThat(bench.service("web").spec().image()).isEqualTo("web:1");
+    assertThat(draft(seed("job:1") + awaiting.formatted(1)).changes().any()).isFalse();
+    assertThat(runs).containsExactly("job:1");
+    deploy(seed("job:1") + awaiting.formatted(3));
+    assertThat(runs).containsExactly("job:1", "job:1");
+  }
+
+  @Test
   void aRollbackBringsAPrunedOneBackWithoutARun() {
     String port = "ports: [{target: 80, published: '8080'}]";
     deploy(seed("job:1", port));

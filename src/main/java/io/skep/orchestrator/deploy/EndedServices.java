@@ -84,6 +84,16 @@ public final class EndedServices {
     return (to.ending() == null && isSame) ? noted(present) : to.ending();
   }
 
+  /**
+   * Returns the update status with which a new service rests; null if it runs. One that had a
+   * revision comes back, and a job of a Compose file then rests as if it had never gone.
+   */
+  static @Nullable UpdateStatus afterCreation(SwarmView view, Version to, Instant now) {
+    return to.revision() > 0 && isCovered(view, to.spec()) && to.spec().runsToCompletion()
+        ? new UpdateStatus(UpdateState.ROLLBACK_COMPLETED, now, now, UpdateStatus.TAKEN_BACK)
+        : rest(to.ending(), now);
+  }
+
   /** Returns the update status with which a service rests; null without an ending. */
   static @Nullable UpdateStatus rest(@Nullable Ending ending, Instant now) {
     return ending == null
@@ -121,9 +131,12 @@ public final class EndedServices {
     return service.hasMessage(UpdateStatus.HAD_FAILED) ? Ending.FAILED : null;
   }
 
+  private static boolean isCovered(SwarmView view, ServiceSpec spec) {
+    return view.allows(Feature.RESTING_SERVICES) && ComposeService.isOfComposeFile(spec);
+  }
+
   private static boolean mayRest(SwarmView view, ServiceSpec spec) {
-    return view.allows(Feature.RESTING_SERVICES)
-        && ComposeService.isOfComposeFile(spec)
+    return isCovered(view, spec)
         && !spec.isGlobal()
         && !spec.runsToCompletion()
         && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts();

@@ -114,7 +114,7 @@ public record Rollout(
             new CreateService(
                 to.spec().withoutLabel(RebalanceLabel.LABEL),
                 to.registryAuth(),
-                EndedServices.rest(to.ending(), now)));
+                EndedServices.afterCreation(view, to, now)));
       }
       case REMOVE -> service(step).map(_ -> new RemoveService());
       case UPDATE -> service(step).flatMap(present -> update(step, present));
