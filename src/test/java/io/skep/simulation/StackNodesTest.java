@@ -186,6 +186,16 @@ final class StackNodesTest {
   }
 
   @Test
+  void aCopyElsewhereCountsBesideASilentNodeOnlyIfComposeHasMadeIt() {
+    bench.on("n2").silent = true;
+    bench.on("n1").has("s_data");
+    refusal(db(VOLUME))
+        .contains("n2 could not be asked (it is down), and may have the volume s_data");
+    bench.on("n1").volumes.replaceAll(it -> new Inventory.Volume(it.name(), false, "s"));
+    refusal(db(VOLUME)).isEmpty();
+  }
+
+  @Test
   void aNodeOfAnEarlierReleaseStopsNoDeployment() {
     bench.on("n2").old = true;
     Draft draft = bench.plan(db(EXTERNAL));

@@ -87,6 +87,14 @@ final class StackTakeOverTest {
   }
 
   @Test
+  void aSilentNodeIsNamedAlthoughTheProjectWasFound() {
+    bench.on("n3").silent = true;
+    assertThat(bench.plan(FILES).problems()).isEmpty();
+    assertThat(bench.plan(FILES).warnings())
+        .anyMatch(it -> it.startsWith("--take-over: n3 could not be asked (it is down)"));
+  }
+
+  @Test
   void aStoppedProjectStillHasItsAnonymousVolumes() {
     bench.takesOver = false;
     bench

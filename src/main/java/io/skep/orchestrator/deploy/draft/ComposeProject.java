@@ -146,6 +146,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
               .formatted(nodes.silence(silent)));
     } else if (all.isEmpty()) {
       remarks.note("--take-over", "no node has a container of the project");
+    } else if (!silent.isEmpty()) {
+      remarks.warn(
+          "--take-over",
+          nodes.silence(silent) + ", so containers that the project has there are not stopped");
     }
     if (!withAnonymous().isEmpty() && plan.hidden().contains(Hidden.VOLUMES)) {
       remarks.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");

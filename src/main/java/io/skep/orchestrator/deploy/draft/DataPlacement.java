@@ -98,6 +98,13 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
           ? preferred(candidates, who)
           : Optional.empty();
     }
+    if (composed.isEmpty() && !data().isOfCompose(found)) {
+      // What was found may be an old copy. Paths beside the files belong to them.
+      requireAnswers(
+          who,
+          storage.stream().filter(it -> it.writable() && !isBesideFiles(it)).toList(),
+          eligible);
+    }
     return withData(who, group, storage, eligible, data().ownOfCompose(found, candidates));
   }
 
@@ -172,7 +179,11 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
                 DataPolicy.LABEL));
   }
 
-  /** What no node has may be on one that has not answered. */
+  private boolean isBesideFiles(Storage storage) {
+    return plan.isRelative(storage.source()) && !data().having(storage).isEmpty();
+  }
+
+  /** The data may be on a node that has not answered. */
   private void requireAnswers(String who, List<Storage> storage, Set<NodeId> eligible) {
     List<NodeId> silent = nodes.silent(eligible);
     List<String> unknown =
