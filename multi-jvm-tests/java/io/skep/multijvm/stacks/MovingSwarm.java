@@ -159,6 +159,11 @@ final class MovingSwarm implements AutoCloseable {
     return migrate(name, commands.get(name));
   }
 
+  /** Returns the token in that command. */
+  String token(String name) {
+    return commands.get(name).get(commands.get(name).indexOf("--token") + 1);
+  }
+
   /** Runs the command of each host, all at once. */
   void move() {
     onAllHosts(this::command);

@@ -70,6 +70,14 @@ final class WholeSwarmMigrationTest {
 
       swarm.plan();
       killAt(swarm.command("m1"), "Waiting for 'skep migrate join' on m2, w1");
+      String old = docker.ok("swarm", "join-token", "-q", "worker");
+      assertThat(swarm.run("w1", "join", "--token", old, swarm.address("m1")).err())
+          .contains("--token is Docker Swarm's own");
+      String mistyped = swarm.token("w1").replaceFirst(".{8}$", "00000000");
+      for (String host : List.of("w1", "m2")) {
+        assertThat(swarm.run(host, "join", "--token", mistyped, swarm.address("m1")).err())
+            .contains("the manager does not expect this token");
+      }
       killAt(swarm.command("w1"), "Waiting for 'skep migrate start'");
       assertThat(page(swarm, "w1")).as("while a host is not ready").startsWith("row 68");
       CompletableFuture<Ran> manager = later(swarm.command("m2"));

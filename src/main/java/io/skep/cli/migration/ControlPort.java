@@ -1,6 +1,5 @@
 package io.skep.cli.migration;
 
-import io.skep.ca.JoinToken;
 import io.skep.ca.JoinTrust;
 import io.skep.cli.client.CommandFailed;
 import java.io.IOException;
@@ -35,12 +34,7 @@ record ControlPort(String host, int port) {
     throw new CommandFailed("manager: " + address + " (expected: HOST:PORT)");
   }
 
-  /** Whether Skep answers there for the swarm of this token. Nothing secret is sent. */
-  boolean runsSkep(JoinToken token) {
-    return rootOfSkep().filter(token::fits).isPresent();
-  }
-
-  /** Returns the root certificate of the swarm; empty unless Skep answers. */
+  /** Returns the root certificate of the swarm; empty unless Skep answers. Sends no secret. */
   Optional<String> rootOfSkep() {
     try (Socket plain = connect(port);
         Socket tls =

@@ -6,9 +6,11 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -74,25 +76,42 @@ final class MigrateJoinCommand implements Callable<Integer> {
     new PlainContainers(host.engine())
         .loneEngineWarning()
         .forEach(line -> host.progress().say("warning: " + line));
-    if (!manager.runsSkep(token)) {
-      if (host.docker().directory().node().isManager()) {
-        manager.requireRaftPort();
-      }
-      Thread signal = new WaitingHosts(host.engine()).signal(token.text(), manager);
-      try {
-        host.progress()
-            .require(
-                Progress.NO_LIMIT,
-                () ->
-                    manager.runsSkep(token)
-                        ? List.of()
-                        : List.of(
-                            "'skep migrate start' on %s, which must show this token"
-                                .formatted(manager.host())));
-      } finally {
-        signal.interrupt();
-      }
+    if (token.fits(host.docker().directory().rootCertificate())) {
+      throw new CommandFailed("--token is Docker Swarm's own (expected: that of the plan)");
+    }
+    Optional<String> root = manager.rootOfSkep();
+    if (root.isEmpty()) {
+      root = awaitManager(host, manager, token);
+    }
+    if (root.filter(token::fits).isEmpty()) {
+      throw new CommandFailed(
+          "the manager does not expect this token at %s (expected: this host's command of the plan)"
+              .formatted(manager));
     }
     return new HostRecord(Stage.PLANNED, "", membership, List.of());
+  }
+
+  /** Returns Skep's root certificate once it runs there; empty if another command is awaited. */
+  private static Optional<String> awaitManager(
+      MovingHost host, ControlPort manager, JoinToken token) throws IOException {
+    if (host.docker().directory().node().isManager()) {
+      manager.requireRaftPort();
+    }
+    List<String> roots = new ArrayList<>();
+    Future<?> signal = new WaitingHosts(host.engine()).signal(token.text(), manager);
+    try {
+      host.progress()
+          .require(
+              Progress.NO_LIMIT,
+              () -> {
+                manager.rootOfSkep().ifPresent(roots::add);
+                return roots.isEmpty() && !signal.isDone()
+                    ? List.of("'skep migrate start' on " + manager.host())
+                    : List.of();
+              });
+    } finally {
+      signal.cancel(true);
+    }
+    return roots.stream().findFirst();
   }
 }

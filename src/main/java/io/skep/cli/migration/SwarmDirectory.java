@@ -62,6 +62,11 @@ record SwarmDirectory(Path root, Path kept) {
         .orElseThrow(() -> new IOException(file + " names no node"));
   }
 
+  /** Returns the root certificate of its swarm. */
+  String rootCertificate() throws IOException {
+    return Files.readString(saved().resolve("certificates/swarm-root-ca.crt"));
+  }
+
   /** Returns the addresses of the managers that it knew last. */
   List<String> managers() throws IOException {
     return json("state.json").findValuesAsText("addr");

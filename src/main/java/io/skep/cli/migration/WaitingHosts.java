@@ -10,18 +10,24 @@ import io.skep.migration.Inventory;
 import io.skep.model.UrlText;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /**
  * Tells the first manager which hosts are ready to move, before anything stops. A worker cannot
  * write to Docker Swarm, and firewalls allow no other way. But it can attach a container to a
  * network, which the manager sees. The container ends after seconds unless it is started again, so
  * a command that has been killed does not count. The network is named after the token and the
- * address, so neither does a command that could not join.
+ * address, so neither does a command that could not join. Such a command learns of its mistake from
+ * one more network, which is created last.
  */
 record WaitingHosts(ApiClient engine) {
   private static final String PREFIX = "skep-migration-";
+  private static final String LAST = PREFIX + "0".repeat(12);
   private static final Duration SIGNAL = Duration.ofSeconds(10);
 
   static boolean isOwnNetwork(String name) {
@@ -36,8 +42,13 @@ record WaitingHosts(ApiClient engine) {
   void await(SavedSwarm saved, List<Inventory.Node> nodes, Progress progress) {
     ControlPort manager = ControlPort.at(saved.firstNode().manager());
     Map<String, String> networks = new HashMap<>();
-    nodes.forEach(
-        node -> networks.put(node.id(), network(networkName(saved.token(node), manager))));
+    for (Inventory.Node node : saved.inventory().nodes()) {
+      if (!node.id().equals(saved.manager())) {
+        networks.put(node.id(), network(networkName(saved.token(node), manager)));
+      }
+    }
+    String _ = network(LAST);
+    Set<String> mistaken = new HashSet<>();
     Map<String, Long> seen = new HashMap<>();
     String attachments = "/tasks?filters=" + UrlText.encode("{\"runtime\":[\"attachment\"]}");
     progress.require(
@@ -46,15 +57,24 @@ record WaitingHosts(ApiClient engine) {
           long now = System.nanoTime();
           for (JsonNode task : engine.get(attachments)) {
             String node = task.path("NodeID").asText();
-            if (task.at("/Spec/Networks").findValuesAsText("Target").contains(networks.get(node))) {
+            List<String> targets = task.at("/Spec/Networks").findValuesAsText("Target");
+            if (targets.contains(networks.get(node))) {
               seen.put(node, now);
+              mistaken.remove(node);
+            } else if (targets.stream().anyMatch(networks::containsValue)) {
+              mistaken.add(node);
             }
           }
           seen.values().removeIf(time -> now - time > SIGNAL.toNanos() / 2);
           List<String> absent =
               nodes.stream()
                   .filter(node -> !seen.containsKey(node.id()))
-                  .map(Inventory.Node::hostname)
+                  .map(
+                      node ->
+                          node.hostname()
+                              + (mistaken.contains(node.id())
+                                  ? " (it was given the token of another role)"
+                                  : ""))
                   .toList();
           return absent.isEmpty()
               ? absent
@@ -92,29 +112,56 @@ record WaitingHosts(ApiClient engine) {
         .toList();
   }
 
-  /** On another host: signals until the returned thread is interrupted. */
-  Thread signal(String token, ControlPort manager) {
-    HostPrograms programs = new HostPrograms(engine);
-    programs.remove();
-    ObjectNode request =
-        ApiClient.JSON.createObjectNode().put("Image", programs.image()).put("StopSignal", "KILL");
-    request.putArray("Cmd").add("sleep").add(Long.toString(SIGNAL.toSeconds()));
-    request
-        .withObject("/HostConfig")
-        .put("NetworkMode", networkName(token, manager))
-        .set("Mounts", HostPrograms.mounts());
-    String container = engine.post("/containers/create", request).path("Id").asText();
-    return Thread.ofPlatform().daemon().start(() -> keepStarting(container));
+  /**
+   * On another host: signals until the result is cancelled. That completes by itself if the manager
+   * waits, but not for this token and address.
+   */
+  Future<?> signal(String token, ControlPort manager) {
+    new HostPrograms(engine).remove();
+    String own = container(networkName(token, manager), SIGNAL);
+    String probe = container(LAST, Duration.ZERO);
+    FutureTask<?> signal =
+        new FutureTask<>(
+            () -> {
+              do {
+                Progress.pause(Duration.ofSeconds(1));
+              } while (!(lacksNetwork(own) && starts(probe) && lacksNetwork(own)));
+              return true;
+            });
+    Thread.ofPlatform().daemon().start(signal);
+    return signal;
   }
 
-  private void keepStarting(String container) {
-    while (!Thread.currentThread().isInterrupted()) {
-      try {
-        Progress.pause(Duration.ofSeconds(1));
-        engine.call(Method.POST, "/containers/" + container + "/start", "");
-      } catch (CommandFailed expected) {
-        // It runs already, or the network is not there yet.
-      }
+  private String container(String network, Duration life) {
+    ObjectNode request =
+        ApiClient.JSON
+            .createObjectNode()
+            .put("Image", new HostPrograms(engine).image())
+            .put("StopSignal", "KILL");
+    request.putArray("Cmd").add("sleep").add(Long.toString(life.toSeconds()));
+    request
+        .withObject("/HostConfig")
+        .put("NetworkMode", network)
+        .set("Mounts", HostPrograms.mounts());
+    return engine.post("/containers/create", request).path("Id").asText();
+  }
+
+  private boolean starts(String container) {
+    return start(container).isEmpty();
+  }
+
+  /** Only the swarm's own word counts, not that of an engine which has lost its managers. */
+  private boolean lacksNetwork(String container) {
+    return start(container).contains("code = NotFound");
+  }
+
+  /** Starts a container; returns the engine's refusal, or nothing. */
+  private String start(String container) {
+    try {
+      engine.call(Method.POST, "/containers/" + container + "/start", "");
+      return "";
+    } catch (CommandFailed e) {
+      return String.valueOf(e.getMessage());
     }
   }
 }
