@@ -140,7 +140,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (host.folder().read().filter(HostRecord::movesFirst).isPresent()) {
       host.progress()
           .await(
-              Duration.ofSeconds(15),
+              Duration.ofMinutes(1),
               () -> {
                 new WaitingHosts(host.engine()).removeNetworks();
                 return List.of();
