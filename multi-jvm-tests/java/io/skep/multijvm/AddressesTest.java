@@ -157,6 +157,7 @@ final class AddressesTest {
       Path target = Path.of(copy.host().root() + copy.state().toString());
       // The original runs, so cp may miss a temporary file.
       Ran copied = Ran.of(SOON, List.of("cp", "-a", original + "/swarm", target.toString()));
+      assertThat(copied.err().lines()).allMatch(line -> line.endsWith("No such file or directory"));
       assertThat(target.resolve("swarm/state.json")).as(copied.err()).exists();
       copy.start();
       String[] refusal = {

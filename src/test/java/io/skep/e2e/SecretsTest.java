@@ -143,6 +143,7 @@ final class SecretsTest {
   }
 
   private static List<Path> filesWith(Path folder, String text) throws IOException {
+    assertThat(folder).isDirectory();
     return Directories.walk(folder).stream()
         .filter(Files::isRegularFile)
         .filter(file -> holds(file, text))

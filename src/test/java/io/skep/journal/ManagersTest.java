@@ -395,8 +395,10 @@ final class ManagersTest {
   }
 
   private boolean holdsTheFirstEntry(String name) {
+    Path raft = dir.resolve(name).resolve("raft");
+    assertThat(raft).isDirectory();
     try {
-      return Directories.walk(dir.resolve(name).resolve("raft")).stream()
+      return Directories.walk(raft).stream()
           .anyMatch(file -> file.getFileName().toString().matches("log_(inprogress_0|0-.*)"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
