@@ -85,7 +85,7 @@ check_docker_socket() {
     die "the engine does not answer at $engine; run 'systemctl start docker'"
   case $parts in *Skep*) die "Skep listens on $usual already, by its option --host" ;; esac
   [ "$(ask "$engine" info '{{.Swarm.LocalNodeState}}')" = inactive ] ||
-    die "the engine is in a Docker swarm, which its clients would no longer see; see 'skep import-swarm'"
+    die "the engine is in a Docker swarm, which its clients would no longer see; see 'skep migrate plan'"
   # Skep starts after the engine, so such a command would wait for ever.
   ! systemctl show --value -p ExecStartPost docker.service | grep -Eq '[ =/]docker [^-;]' ||
     die "docker.service runs docker in ExecStartPost; give that command -H unix://$moved first"
