@@ -34,26 +34,34 @@ final class PortHolder implements Closeable {
   void keep(Set<String> names) throws IOException {
     List<String> near = here.stream().filter(name -> !names.contains(name)).toList();
     if (!near.isEmpty()) {
-      sockets.follow(orders("-", near));
+      sockets.follow(closing(near));
       near.forEach(here::remove);
     }
     List<String> far = there.stream().filter(name -> !names.contains(name)).toList();
     if (hasLost() || far.size() == there.size()) {
       dismiss();
     } else if (!far.isEmpty()) {
-      ask(orders("-", far));
+      ask(closing(far));
       far.forEach(there::remove);
     }
   }
 
-  /** Opens those of these sockets that are not open, and returns the ones whose port is in use. */
-  Set<String> open(Collection<String> names) throws IOException {
+  /**
+   * Opens those of these sockets that are not open, and returns the ones whose port is in use.
+   *
+   * @param refusedBefore those whose program may only be restarting while it has connections; for
+   *     the others, only a socket that listens counts
+   */
+  Set<String> open(Collection<String> names, Set<String> refusedBefore) throws IOException {
     List<String> missing =
         names.stream().filter(name -> !here.contains(name) && !there.contains(name)).toList();
     Set<String> refused = new HashSet<>();
     if (!missing.isEmpty()) {
       boolean few = here.size() + missing.size() <= MOST_HERE;
-      String orders = orders("+", missing);
+      String orders =
+          missing.stream()
+              .map(name -> (refusedBefore.contains(name) ? "+" : "*") + name)
+              .collect(Collectors.joining(" "));
       String answer = few ? sockets.follow(orders) : ask(orders);
       Set<String> opened = few ? here : there;
       for (int i = 0; i < missing.size(); i++) {
@@ -63,8 +71,8 @@ final class PortHolder implements Closeable {
     return refused;
   }
 
-  private static String orders(String sign, List<String> names) {
-    return names.stream().collect(Collectors.joining(" " + sign, sign, ""));
+  private static String closing(List<String> names) {
+    return names.stream().collect(Collectors.joining(" -", "-", ""));
   }
 
   private String ask(String orders) throws IOException {

@@ -28,8 +28,9 @@ final class PortSockets implements Closeable {
 
   /**
    * Follows orders until its input ends. Each line has the names of sockets, with {@code +} before
-   * those to open and {@code -} before those to close. The answer has a 0 for each one whose port
-   * is in use, and a 1 for each other.
+   * those to open, {@code *} before those to open beside connections that linger from an earlier
+   * server, and {@code -} before those to close. The answer has a 0 for each one whose port is in
+   * use, and a 1 for each other.
    */
   public static void main(String[] arguments) throws IOException {
     PortSockets sockets = new PortSockets();
@@ -44,14 +45,18 @@ final class PortSockets implements Closeable {
     StringBuilder answer = new StringBuilder();
     for (String order : orders.split(" ", -1)) {
       String name = order.substring(1);
-      answer.append((order.startsWith("+") ? open(name) : release(name)) ? '1' : '0');
+      boolean done =
+          order.startsWith("-")
+              ? release(name)
+              : open(name, false) || (order.startsWith("*tcp") && open(name, true));
+      answer.append(done ? '1' : '0');
     }
     return answer.toString();
   }
 
-  private boolean open(String name) throws IOException {
+  private boolean open(String name, boolean reuses) throws IOException {
     try {
-      NetworkChannel socket = bound(name);
+      NetworkChannel socket = bound(name, reuses);
       if (full) {
         socket.close();
       } else {
@@ -66,7 +71,7 @@ final class PortSockets implements Closeable {
       }
       release(held.keySet().iterator().next());
       full = true;
-      return open(name);
+      return open(name, reuses);
     }
   }
 
@@ -79,7 +84,7 @@ final class PortSockets implements Closeable {
     return true;
   }
 
-  private static NetworkChannel bound(String name) throws IOException {
+  private static NetworkChannel bound(String name, boolean reuses) throws IOException {
     String[] parts = name.split("/", -1);
     int port = Integer.parseInt(parts[1]);
     boolean tcp = parts[0].equals("tcp");
@@ -92,11 +97,12 @@ final class PortSockets implements Closeable {
     }
     try {
       return socket
-          .setOption(StandardSocketOptions.SO_REUSEADDR, false)
+          .setOption(StandardSocketOptions.SO_REUSEADDR, reuses)
           .bind(
               parts[2].isEmpty()
                   ? new InetSocketAddress(port)
-                  : new InetSocketAddress(InetAddress.ofLiteral(parts[2]), port));
+                  : new InetSocketAddress(InetAddress.ofLiteral(parts[2]), port))
+          .setOption(StandardSocketOptions.SO_REUSEADDR, false);
     } catch (IOException e) {
       socket.close();
       throw e;

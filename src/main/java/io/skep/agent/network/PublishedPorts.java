@@ -84,7 +84,7 @@ final class PublishedPorts implements Closeable {
   private void take(Collection<PublishedPort> ports) throws IOException {
     tried = System.nanoTime();
     Set<String> names = names(ports);
-    Set<String> refused = holder.open(names);
+    Set<String> refused = holder.open(names, names(taken));
     Set<PublishedPort> lost = new LinkedHashSet<>();
     for (PublishedPort port : refused.isEmpty() ? List.<PublishedPort>of() : ports) {
       if (sockets.getOrDefault(port, List.of()).stream().anyMatch(refused::contains)) {
