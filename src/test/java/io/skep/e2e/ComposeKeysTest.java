@@ -30,9 +30,12 @@ final class ComposeKeysTest {
           <<: *server
           restart: always
           container_name: tunnel
+          tmpfs: ["/scratch:size=1m,mode=1770,exec"]
+          shm_size: 2m
+          volumes: [/shared]
           networks: {default: {ipv4_address: 172.29.0.2}}
         app: {<<: *server, command: sleep 999, restart: always, network_mode: "service:vpn"}
-        sealed: {<<: *server, network_mode: none, environment: {A: "{{ .B }}"}}
+        sealed: {<<: *server, network_mode: none, volumes_from: [vpn], environment: {A: "{{ .B }}"}}
         web:
           <<: *server
           healthcheck: {test: "wget -qO- web/passwd && test ! -e /bad", interval: 1s, retries: 3}
@@ -52,6 +55,10 @@ final class ComposeKeysTest {
           .contains("lo", "{{ .B }}")
           .doesNotContain("eth0");
 
+      assertThat(docker.ok("exec", "s_vpn.1", "sh", "-c", "touch /shared/a; cat /proc/mounts"))
+          .containsPattern("/scratch tmpfs rw,nosuid,nodev,relatime,size=1024k,mode=1770")
+          .containsPattern("/dev/shm tmpfs .*size=2048k");
+      assertThat(docker.ok("exec", "s_sealed.1", "ls", "/shared")).isEqualTo("a");
       docker.ok("exec", "s_web.1", "touch", "/bad");
       docker.ok("kill", docker.ok("ps", "-qf", "name=s_vpn"));
       await()

@@ -313,6 +313,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     List<ContainerNetworking.Joined> joined = networks.prepare(request, body);
     HostConfigJson.dropUnreadableNameServers(body.withObjectProperty("HostConfig"));
     CreatedPaths.rewrite(body.withObjectProperty("HostConfig"), api.version());
+    ComposeTmpfs.rewrite(body);
     String id = create(request, body);
     networks.connectRest(joined, id);
     return id;
