@@ -14,6 +14,8 @@ import io.skep.model.stack.StackSpec;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Spec;
       "Exit code: 0 done, 1 refused, 3 taken back, 4 failed and changes remain, 5 outcome unknown."
     })
 public final class DeployCommand implements Callable<Integer> {
+  private static final int INFO_SECONDS = 10;
+
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
   @Mixin private final ComposeOptions compose = new ComposeOptions();
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
@@ -114,9 +118,12 @@ public final class DeployCommand implements Callable<Integer> {
   /** Returns the id of the node that this command talks to; empty if it does not tell. */
   private String node() {
     try (ApiClient client = api.connect()) {
-      return client.get("/info").at("/Swarm/NodeID").asText();
-    } catch (CommandFailed failure) {
-      return "";
+      // The answer includes that of the engine, which may hang.
+      return CompletableFuture.supplyAsync(
+              () -> client.get("/info").at("/Swarm/NodeID").asText(), Thread::startVirtualThread)
+          .orTimeout(INFO_SECONDS, TimeUnit.SECONDS)
+          .exceptionally(_ -> "")
+          .join();
     }
   }
 
@@ -142,7 +149,7 @@ public final class DeployCommand implements Callable<Integer> {
     if (takeOver) {
       body.put("takeOver", true); // An earlier manager refuses the field.
     }
-    if (body.path("compose").findValuesAsText("type").contains("bind")) {
+    if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
     }
     if (!resolve.equals("never")) {

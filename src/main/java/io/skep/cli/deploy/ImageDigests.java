@@ -12,9 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Has the manager's engine ask registries what the tags of a stack stand for. */
 final class ImageDigests {
+  /** An engine that hangs never answers, while one that works gives up on a registry sooner. */
+  private static final int LIMIT_SECONDS = 60;
+
   private ImageDigests() {}
 
   /**
@@ -31,7 +35,8 @@ final class ImageDigests {
                 image,
                 _ ->
                     CompletableFuture.supplyAsync(
-                        () -> ask(client, image, auth), Thread::startVirtualThread));
+                            () -> ask(client, image, auth), Thread::startVirtualThread)
+                        .completeOnTimeout(Optional.empty(), LIMIT_SECONDS, TimeUnit.SECONDS));
       }
     }
     ObjectNode images = body.putObject("images");
