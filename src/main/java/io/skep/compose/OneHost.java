@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -61,8 +62,8 @@ final class OneHost {
     asked.or(() -> host(group).map(BY_NAME::concat)).ifPresent(all::add);
     if (asked.isEmpty() && project.deployed().swarm().hosts().size() > 1) {
       service.warn(
-          "needs one host, and stays on %s; the constraint %sNAME chooses another"
-              .formatted(host(group).orElse(""), BY_NAME));
+          "needs one host, and stays on %s; the label %s chooses another"
+              .formatted(host(group).orElse(""), DataHosts.LABEL));
     }
     return all;
   }
@@ -80,12 +81,18 @@ final class OneHost {
     SwarmFacts swarm = project.deployed().swarm();
     List<String> names = group.stream().map(project::service).toList();
     return Stream.of(
+            group.stream().flatMap(this::labelled),
             names.stream().flatMap(this::pinned),
             names.stream().flatMap(name -> Stream.ofNullable(swarm.hostOf().get(name))),
             swarm.hosts().stream())
         .flatMap(hosts -> hosts)
         .filter(swarm.hosts()::contains)
         .findFirst();
+  }
+
+  private Stream<String> labelled(String key) {
+    return Stream.ofNullable(
+        services.get(key).get("deploy").get("labels").mapping().get(DataHosts.LABEL));
   }
 
   private Stream<String> pinned(String name) {

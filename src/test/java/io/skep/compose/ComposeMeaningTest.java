@@ -190,6 +190,23 @@ final class ComposeMeaningTest {
   }
 
   @Test
+  void theLabelOfOneServiceChoosesTheHostOfAllThatShare() {
+    ComposeStack stack =
+        read(
+            """
+            services:
+              app: {image: a, network_mode: "service:vpn"}
+              vpn: {image: a, deploy: {labels: {io.skep.data.on: b}}}
+            """,
+            "",
+            in(DeployedStack.NONE, Map.of()));
+
+    assertThat(stack.reading().format()).isEqualTo("compose");
+    assertThat(List.of(service(stack, 0), service(stack, 1)))
+        .allMatch(it -> it.findPath("Constraints").toString().equals("[\"node.hostname==b\"]"));
+  }
+
+  @Test
   void whatClosesANetworkInIsNeverDropped() {
     String model = "{services: {web: {image: a, ports: [{target: 80}]}}, networks: {default: %s}}";
     assertThat(service(read(model.formatted("{internal: true}")), 0).path("EndpointSpec"))

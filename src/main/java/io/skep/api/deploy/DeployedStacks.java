@@ -5,6 +5,7 @@ import io.skep.compose.SwarmFacts;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.Node;
 import io.skep.model.Feature;
+import io.skep.model.NodeId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.stack.StackSpec;
@@ -25,7 +26,12 @@ import java.util.stream.Stream;
 final class DeployedStacks {
   private DeployedStacks() {}
 
-  static DeployedStack in(SwarmView view, String stack) {
+  /**
+   * Finds it.
+   *
+   * @param origin the id of the node on which Compose would run the files; may be empty
+   */
+  static DeployedStack in(SwarmView view, String stack, String origin) {
     Map<String, ServiceSpec> services = new HashMap<>();
     view.services().values().stream()
         .map(each -> each.value().spec())
@@ -46,16 +52,18 @@ final class DeployedStacks {
         new SwarmFacts(
             view.allows(Feature.CONTAINER_OPTIONS),
             name -> Endpoints.idOf(name, view.shared()) != null,
-            hosts(view),
+            hosts(view, origin),
             hostsOf(view, services.keySet())));
   }
 
   /** Every manager must choose the same, so it cannot be the one that has got the request. */
-  private static List<String> hosts(SwarmView view) {
+  private static List<String> hosts(SwarmView view, String origin) {
+    Versioned<Node> first = origin.isEmpty() ? null : view.nodes().get(new NodeId(origin));
     return view.nodes().values().stream()
         .sorted(
             Comparator.comparing(
                     (Versioned<Node> node) -> !node.value().isReady() || !node.value().isActive())
+                .thenComparing(node -> !node.equals(first))
                 .thenComparingLong(Versioned::createdIndex))
         .flatMap(node -> hostname(node.value()))
         .toList();

@@ -74,7 +74,8 @@ public final class Drafts {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
     DeploymentSpec spec = body.spec(name, null);
     try {
-      ComposeStack stack = ComposeStack.of(name, json, DeployedStacks.in(view, name));
+      ComposeStack stack =
+          ComposeStack.of(name, json, DeployedStacks.in(view, name, body.origin().node()));
       StackOptions options = body.options(stack.reading().format());
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
