@@ -166,6 +166,7 @@ public record Rollout(
                 own.state() == Readiness.State.READY && holdsStorage(step)
                     ? stopping(step, "its old tasks stop")
                     : own)
+        .map(own -> own.state() == Readiness.State.READY ? ending(step).orElse(own) : own)
         .or(() -> behindStragglers(step));
   }
 
@@ -279,7 +280,15 @@ public record Rollout(
                     holders(other).anyMatch(step.name()::equals)
                         && dependenciesOf(other).isEmpty());
     boolean mustStop = source.back() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
-    return isInTheWay || mustStop ? List.of() : others.stream().map(ServiceStep::name).toList();
+    return isInTheWay || mustStop
+        ? List.of()
+        : Stream.concat(others.stream(), new RemovalOrder(this).clients(step))
+            .map(ServiceStep::name)
+            .toList();
+  }
+
+  private Optional<Readiness> ending(ServiceStep step) {
+    return applied(step).flatMap(it -> new RemovalOrder(this).ending(step, it.time()));
   }
 
   /** Returns the unmet dependencies, also those behind services that stay as they are. */

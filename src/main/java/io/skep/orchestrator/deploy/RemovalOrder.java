@@ -1,0 +1,58 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.task.Task;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.container.ContainerSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Removes the services of a Compose file as {@code docker compose down} does: each one after the
+ * tasks of its clients have ended, which may still write to it while they stop.
+ */
+record RemovalOrder(Rollout rollout) {
+  private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
+
+  /** After its grace period and this time, a task's node is taken for sick. */
+  private static final Duration MARGIN = Duration.ofSeconds(30);
+
+  /** Returns the removals that are still to finish before this one. */
+  Stream<ServiceStep> clients(ServiceStep step) {
+    return rollout.changes().services().stream()
+        .filter(other -> precedes(other, step) && !rollout.isFinished(other.name()));
+  }
+
+  /** Returns how a removed service is doing while another waits for its tasks to end. */
+  Optional<Readiness> ending(ServiceStep step, Instant removed) {
+    if (rollout.changes().services().stream().noneMatch(other -> precedes(step, other))) {
+      return Optional.empty();
+    }
+    return rollout.view().tasksOf(step.id()).stream()
+        .map(id -> rollout.view().task(id).orElseThrow().value())
+        .filter(task -> Holdings.isAlive(rollout.view(), task))
+        .map(task -> removed.plus(grace(task)).plus(MARGIN))
+        .filter(rollout.now()::isBefore)
+        .max(Instant::compareTo)
+        .map(
+            end ->
+                new Readiness(Readiness.State.STARTING, "its tasks stop", rollout.lastTurn(), end));
+  }
+
+  /** On the way back, a step follows those that depended on it. */
+  private static boolean precedes(ServiceStep client, ServiceStep server) {
+    return client.action() == ServiceStep.Action.REMOVE
+        && server.action() == ServiceStep.Action.REMOVE
+        && server.follows(client.name())
+        && server.specs().anyMatch(ComposeService::isOfComposeFile);
+  }
+
+  private static Duration grace(Task task) {
+    return Optional.ofNullable(task.spec().containerSpec())
+        .map(ContainerSpec::stopGracePeriod)
+        .map(Duration::ofNanos)
+        .orElse(USUAL_GRACE);
+  }
+}
