@@ -51,6 +51,7 @@ final class RolloutPlan {
         || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
             && volumes()
             && containers(TakeOverSteps.Phase.STOP)
+            && noneOf(completedContainers())
             && services()
             && containers(TakeOverSteps.Phase.START)
             && noneOf(SharedSteps.last(view, rollout.changes(), rollout::isFinished)))) {
@@ -88,6 +89,11 @@ final class RolloutPlan {
     steps.notes(phase).forEach(command -> note(command, rollout.lastTurn()));
     wakes.add(steps.deadline());
     return false;
+  }
+
+  private List<DeploymentOrder> completedContainers() {
+    return new TakeOverSteps(rollout)
+        .completed().stream().<DeploymentOrder>map(DeploymentOrder.ToItself::new).toList();
   }
 
   /** Plans for the services; returns whether the deployment is done with all of them. */

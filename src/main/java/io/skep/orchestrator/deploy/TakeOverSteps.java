@@ -101,6 +101,31 @@ public record TakeOverSteps(Rollout rollout) {
         : List.of(new FinishStep(new StepFinished(phase.step, isBack(), null)));
   }
 
+  /**
+   * Returns what finishes the containers that must not start again: their program runs once, and
+   * the service that is about to be removed has completed it.
+   */
+  List<DeploymentCommand> completed() {
+    return open(Phase.START).stream()
+        .filter(each -> each.restart().matches("no|on-failure.*"))
+        .filter(each -> rollout.changes().service(each.service()).filter(this::isDone).isPresent())
+        .map(each -> ended(each, ""))
+        .toList();
+  }
+
+  private boolean isDone(ServiceStep step) {
+    return step.action() == ServiceStep.Action.REMOVE
+        && rollout
+            .service(step)
+            .filter(
+                service ->
+                    service.spec().runsToCompletion()
+                        ? !service.rests() && JobOutcome.isComplete(rollout.view(), step.id())
+                        : EndedServices.of(rollout.view(), step.id())
+                            == ServiceStep.Ending.COMPLETED)
+            .isPresent();
+  }
+
   /** Returns when the deployment gives up on its open containers. */
   Instant deadline() {
     return deployment().updatedAt().plusSeconds(deployment().spec().timeoutSeconds());
