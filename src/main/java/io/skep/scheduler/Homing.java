@@ -13,6 +13,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.state.NamedHomes;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,6 +58,7 @@ record Homing(
   Optional<Choice> choose(Task task) {
     return homes(task).stream()
         .findFirst()
+        .or(() -> NamedHomes.withoutData(view, task))
         .flatMap(
             home ->
                 view.service(task.serviceId()).map(service -> choose(task, service.value(), home)));
@@ -202,8 +204,8 @@ record Homing(
   }
 
   private static String waiting(Home home, String why) {
-    return "waiting for %s (%s), which has %s%s; "
-        .formatted(
-            home.hostname(), why, home.volume().startsWith("/") ? "" : "volume ", home.volume());
+    String volume = (home.volume().startsWith("/") ? "" : "volume ") + home.volume();
+    return "waiting for %s (%s)%s; "
+        .formatted(home.hostname(), why, home.volume().isEmpty() ? "" : ", which has " + volume);
   }
 }

@@ -1,10 +1,12 @@
 package io.skep.state;
 
+import io.skep.entity.task.Task;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -15,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives slots the homes that {@link DataHosts} names, unless they have run with their data. */
-final class NamedHomes {
+public final class NamedHomes {
   private NamedHomes() {}
 
   /** Returns the slots with their data after this spec; empty if it has no label. */
@@ -52,6 +54,21 @@ final class NamedHomes {
             });
     slots.values().removeIf(data -> data.homes().isEmpty());
     return Optional.of(slots);
+  }
+
+  /**
+   * Returns the host of an unassigned task that mounts nothing of a host. Nothing is stored for it,
+   * so it counts only while the service has the label.
+   */
+  public static Optional<SlotData.Home> withoutData(SwarmView view, Task task) {
+    return view.service(task.serviceId())
+        .map(service -> service.value().spec())
+        .filter(spec -> spec.label(DataHosts.LABEL).isPresent())
+        .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+        .map(spec -> DataHosts.of(spec).get(task.slot()))
+        .filter(_ -> task.nodeId() == null && view.allows(Feature.DATA_HOSTS))
+        .filter(_ -> LocalVolumes.withHomes(task.spec()).equals(List.of(AnonymousVolumes.SOURCE)))
+        .map(host -> home(view, "", host));
   }
 
   /** A host name stands in for the id, as the host may not have joined yet. */

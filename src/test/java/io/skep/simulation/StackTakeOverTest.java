@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
+import io.skep.model.inventory.FoundContainer;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.TaskState;
@@ -13,11 +16,13 @@ import io.skep.orchestrator.deploy.Rollout;
 import io.skep.orchestrator.deploy.TakeOverSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +135,96 @@ final class StackTakeOverTest {
         .isEqualTo(DeploymentState.SUCCEEDED);
     assertThat(done)
         .containsExactly("stop s-web-1", "stop s-db-1", "start s-db-1 always", "start s-web-1 no");
+  }
+
+  @Test
+  void aServiceWithoutDataStaysOnTheProjectsHostUntilItIsFreed() {
+    runs(container("s", "app", "running always"));
+    String app = FILES + "app: {image: 'web:%d', restart: always%s}\n";
+    assertThat(bench.plan(app.formatted(1, "")).warnings())
+        .contains("s_app: stays on n2, with its project");
+    end(bench.stacks.start(bench.plan(app.formatted(1, ""))));
+    assertThat(bench.hostsOf("app")).containsExactly("n2");
+
+    bench.takesOver = false;
+    bench.on("n2").containers.clear();
+    assertThat(bench.plan(app.formatted(1, "")).changes().any()).isFalse();
+    end(bench.stacks.start(bench.plan(app.formatted(2, ""))));
+    assertThat(bench.hostsOf("app")).containsExactly("n2");
+    bench.stacks.availability(bench.stacks.node("n2"), "drain");
+    swarm.run(Duration.ofSeconds(30));
+    assertThat(tasks("app").filter(Task::isWanted).map(task -> task.status().err()))
+        .containsExactly("waiting for n2 (drained); see the label io.skep.data.on");
+
+    String freed = ", deploy: {labels: {io.skep.data.move: freely}}";
+    bench.stacks.start(bench.plan(app.formatted(2, freed)));
+    swarm.run(Duration.ofSeconds(60));
+    assertThat(bench.hostsOf("app")).hasSize(1).doesNotContain("n2");
+  }
+
+  @Test
+  void aConstraintThatSendsAServiceAwayGetsAWarning() {
+    runs(container("s", "app", "running always"));
+    Draft draft =
+        bench.plan(
+            FILES
+                + "app: {image: 'web:1', deploy: {placement: {constraints: [node.hostname==n3]}}}");
+    assertThat(draft.problems()).isEmpty();
+    assertThat(draft.warnings()).anyMatch(it -> it.startsWith("s_app: it cannot stay on n2"));
+  }
+
+  @Test
+  void aNewStackNamesASilentNodeThatMayRunTheProject() {
+    bench.takesOver = false;
+    bench.on("n2").silent = true;
+    assertThat(bench.plan("db: {image: 'web:1', restart: always}").warnings())
+        .anyMatch(it -> it.startsWith("stack s: n2 could not be asked (it is down); if Compose"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theWayBackRemovesADatabaseAfterItsClientsHaveEnded(boolean isUndo) {
+    List<Boolean> clientRan = new ArrayList<>();
+    swarm.listen(
+        (_, _, logged) -> {
+          if (logged.recorded().event() instanceof ServiceEvent.ServiceRemoved
+              && swarm.view().serviceNamed("s_db").isEmpty()) {
+            clientRan.add(tasks("web").anyMatch(task -> !task.state().isTerminal()));
+          }
+        });
+    String failing = "late: {image: 'crash:1', restart: always, depends_on: [web]}";
+    DeploymentId id = bench.stacks.start(bench.plan(FILES + (isUndo ? "" : failing)));
+    end(id);
+    if (isUndo) {
+      end(bench.stacks.start(bench.completed(bench.stacks.undo(id))));
+    }
+    assertThat(clientRan).containsExactly(false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theWayBackStartsNoImportThatTheStackHasCompleted(boolean isUndo) {
+    runs(container("s", "import", "running no"));
+    String files = FILES + "import: {image: 'job:1'}\n";
+    String failing = "late: {image: 'crash:1', restart: always, depends_on: [import, web]}";
+    DeploymentId id = bench.stacks.start(bench.plan(files + (isUndo ? "" : failing)));
+    end(id);
+    if (isUndo) {
+      swarm.run(Duration.ofSeconds(30));
+      end(bench.stacks.start(bench.completed(bench.stacks.undo(id))));
+    }
+    assertThat(running).containsExactlyInAnyOrder("s-db-1", "s-web-1");
+  }
+
+  private void runs(FoundContainer container) {
+    bench.on("n2").containers.add(container);
+    running.add(container.name());
+  }
+
+  private Stream<Task> tasks(String service) {
+    return swarm.view().tasks().values().stream()
+        .map(Versioned::value)
+        .filter(task -> task.serviceName().equals("s_" + service));
   }
 
   @Test

@@ -119,6 +119,12 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
       checkTakeOver();
       return;
     }
+    List<NodeId> silent = nodes.silent(nodes.view().nodes().keySet());
+    if (all.isEmpty() && !silent.isEmpty() && plan.isCompose() && isNew()) {
+      remarks.warn(
+          "stack " + stack(),
+          nodes.silence(silent) + "; if Compose runs the project there, the stack lacks its data");
+    }
     List<Placed> running = concerned().stream().filter(it -> it.container().mayRun()).toList();
     if (!running.isEmpty()) {
       remarks.refuse(
@@ -160,6 +166,12 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
             step.name(),
             "the project has %s; constrain it to the node whose containers it takes over"
                 .formatted(words(of(step))));
+      } else if (step.action() == ServiceStep.Action.CREATE
+          && !nodes.eligible(plan.spec(step)).containsAll(nodesOf(of(step)))) {
+        remarks.warn(
+            step.name(),
+            "it cannot stay on %s, so its image and its ports are those of another node"
+                .formatted(nodes.names(nodesOf(of(step)))));
       }
     }
     List<Placed> others =
@@ -196,6 +208,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
                               old.source(),
                               DataPolicy.LABEL)));
     }
+  }
+
+  private boolean isNew() {
+    return steps().stream().allMatch(step -> step.action() == ServiceStep.Action.CREATE);
   }
 
   private List<Placed> concerned() {

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 
 /**
  * Sends the services that begin to mount storage to the node that has it, by {@link DataHosts}.
- * Under Compose all services see the same files, so those that share storage get the same node.
+ * Under Compose all services see the same files, so those that share storage get the same node. A
+ * service that is taken over stays with its project, whose host may have the only copy of its
+ * image.
  */
 record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
   private static final String CHOOSE =
@@ -171,11 +173,12 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
             && !isMeant
             && Collections.disjoint(allowed, nodes.answers().old()),
         who,
-        "%s, and it %s %s; bring its data together on one node, and constrain it to that, or label it %s=freely to start without them"
+        "%s, and it %s %s; its data must be on one node that its constraints allow; name that with the label %s, or label it %s=freely to start without them"
             .formatted(
                 places,
                 isFixed ? "belongs on" : "may run on",
                 nodes.names(allowed),
+                DataHosts.LABEL,
                 DataPolicy.LABEL));
   }
 
@@ -225,7 +228,13 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     }
     if (eligible > 1) {
       remarks.note(
-          step.name(), "stays on " + nodes.name(host) + ", with its volumes and directories");
+          step.name(),
+          "stays on %s, with its %s"
+              .formatted(
+                  nodes.name(host),
+                  data().local(step).findAny().isPresent()
+                      ? "volumes and directories"
+                      : "project"));
     }
     return step.withSpec(spec.withLabel(DataHosts.LABEL, nodes.inLabel(host)));
   }
@@ -233,7 +242,17 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
   private boolean moves(ServiceStep step) {
     return Storage.newIn(step).stream().anyMatch(Storage::local)
         || (step.action() == ServiceStep.Action.CREATE
-            && !AnonymousVolumes.adopted(plan.spec(step).labels()).isEmpty());
+            && (!AnonymousVolumes.adopted(plan.spec(step).labels()).isEmpty() || stays(step)));
+  }
+
+  /** Whether it takes the place of containers, and its file does not send it elsewhere. */
+  private boolean stays(ServiceStep step) {
+    Set<NodeId> composed = ComposeProject.nodesOf(project.of(step));
+    return plan.takesOver()
+        && plan.isCompose()
+        && composed.size() == 1
+        && nodes.eligible(plan.spec(step)).containsAll(composed)
+        && !isSpread(List.of(step));
   }
 
   /** Returns the nodes to which a service is tied already: by its slots' homes, or by its label. */
