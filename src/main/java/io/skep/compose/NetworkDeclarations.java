@@ -1,8 +1,11 @@
 package io.skep.compose;
 
+import io.skep.model.spec.DualStack;
 import io.skep.model.spec.Ipv4Block;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.model.spec.StrictAddresses;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,25 @@ final class NetworkDeclarations {
       address.refuse("an address that no other service has");
     }
     others.put(service, address.text());
+  }
+
+  /** Accepts the IPv6 address that a service with this IPv4 address gets anyway. */
+  void requireMatch(String network, Value ipv4, Value ipv6) {
+    List<Value> pools = declarations.get(network).get("ipam").get("config").items();
+    boolean isKnown =
+        declarations.get(network).get("enable_ipv6").flag()
+            && pools.stream().anyMatch(pool -> contains(pool, ipv4.text()))
+            && pools.stream().allMatch(pool -> StrictAddresses.isBlock(pool.get("subnet").text()));
+    String given =
+        isKnown
+            ? DualStack.ipv6(pools.stream().map(pool -> pool(network, pool)).toList(), ipv4.text())
+            : "";
+    if (given.isEmpty()) {
+      ipv6.refuse("none, unless the file declares the network with enable_ipv6 and both subnets");
+    } else if (!StrictAddresses.isAddress(ipv6.text())
+        || !InetAddress.ofLiteral(given).equals(InetAddress.ofLiteral(ipv6.text()))) {
+      ipv6.refuse(given + ", which has the place of ipv4_address in its subnet");
+    }
   }
 
   private static boolean contains(Value pool, String address) {

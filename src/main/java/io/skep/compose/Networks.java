@@ -123,6 +123,9 @@ final class Networks {
     }
     options.add(ContainerOption.IP, address, address.text());
     declarations.reserve(network.key(), service.key(), address);
+    if (!network.get("ipv6_address").text().isEmpty()) {
+      declarations.requireMatch(network.key(), address, network.get("ipv6_address"));
+    }
   }
 
   private boolean hasFixedAddress(Value network) {

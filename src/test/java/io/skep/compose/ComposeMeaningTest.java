@@ -190,6 +190,25 @@ final class ComposeMeaningTest {
   }
 
   @Test
+  void aFixedIpv6AddressMustBeTheOneThatTheTaskGets() {
+    String model =
+        """
+        services:
+          web: {image: a, networks: {a: {ipv4_address: 10.1.0.26, ipv6_address: "%s"}}}
+        networks:
+          a: {enable_ipv6: %s, ipam: {config: [{subnet: 10.1.0.0/24}, {subnet: "fd01::/64"}]}}
+        """;
+    assertThat(service(read(model.formatted("FD01:0::1A", true)), 0).toString())
+        .contains("10.1.0.26");
+    for (String other : List.of("fd01::26", "nonsense")) {
+      assertThatThrownBy(() -> read(model.formatted(other, true)))
+          .hasMessageContaining("(expected: fd01::1a, which has the place of ipv4_address");
+    }
+    assertThatThrownBy(() -> read(model.formatted("fd01::1a", false)))
+        .hasMessageContaining("enable_ipv6");
+  }
+
+  @Test
   void theLabelOfOneServiceChoosesTheHostOfAllThatShare() {
     ComposeStack stack =
         read(

@@ -7,6 +7,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.spec.DualStack;
 import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayAttachment;
@@ -113,7 +114,7 @@ final class OverlayJson {
     String address = OverlayNames.ip(attachment);
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     ObjectNode ipam = endpoint.putObject("IPAMConfig").put("IPv4Address", address);
-    String ipv6 = OverlayNames.ipv6(attachment.network().pools(), address);
+    String ipv6 = DualStack.ipv6(attachment.network().pools(), address);
     if (!ipv6.isEmpty()) {
       ipam.put("IPv6Address", ipv6);
     }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 
 /** Names, addresses and sizes that the engine and the kernel must agree on. */
 public final class OverlayNames {
@@ -129,29 +128,5 @@ public final class OverlayNames {
         .map(pool -> String.valueOf(pool.gateway()))
         .findFirst()
         .orElse(NAME_SERVER);
-  }
-
-  /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
-  public static String ipv6(List<IpamPool> pools, String address) {
-    if (pools.stream().noneMatch(pool -> String.valueOf(pool.subnet()).contains(":"))) {
-      return "";
-    }
-    long number = Ipv4Block.address(address).orElseThrow();
-    long place = 0;
-    for (IpamPool pool : pools.stream().filter(IpamPool::ofIpv4).toList()) {
-      Ipv4Block block = Ipv4Block.parse(pool.subnet()).orElseThrow();
-      if (block.contains(number)) {
-        place += number - block.base();
-        break;
-      }
-      place += block.size();
-    }
-    long places = place;
-    return pools.stream()
-        .filter(pool -> !pool.ofIpv4())
-        .findFirst()
-        .map(pool -> Objects.requireNonNull(pool.subnet()))
-        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.first(subnet), places)))
-        .orElse("");
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.OverlayNames;
+import io.skep.model.spec.DualStack;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
@@ -55,6 +55,6 @@ final class Endpoints {
   /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
   String ipv6(String network, String address) {
     List<IpamPool> pools = withIpv6.get(network);
-    return pools == null ? "" : OverlayNames.ipv6(pools, address);
+    return pools == null ? "" : DualStack.ipv6(pools, address);
   }
 }

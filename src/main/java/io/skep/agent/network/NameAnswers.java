@@ -1,7 +1,7 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NetworkNames.Found;
+import io.skep.model.spec.DualStack;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -145,7 +145,7 @@ final class NameAnswers {
       if (question.getType() == Type.A || question.getType() == Type.ANY) {
         records.add(new ARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(address)));
       }
-      String ipv6 = OverlayNames.ipv6(found.network().pools(), address);
+      String ipv6 = DualStack.ipv6(found.network().pools(), address);
       if (question.getType() == Type.AAAA && !ipv6.isEmpty()) {
         records.add(new AAAARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(ipv6)));
       }

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.OverlayNames;
+import io.skep.model.spec.DualStack;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
@@ -124,7 +124,7 @@ final class NetworkNames {
     return byAddress.keySet().stream()
         .filter(
             each -> {
-              String ipv6 = OverlayNames.ipv6(network.pools(), each);
+              String ipv6 = DualStack.ipv6(network.pools(), each);
               return !ipv6.isEmpty() && InetAddress.ofLiteral(ipv6).equals(address);
             })
         .findFirst();

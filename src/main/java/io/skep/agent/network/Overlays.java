@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.model.spec.DualStack;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
@@ -57,7 +58,7 @@ final class Overlays {
         remotes.put(mac, there);
         neighbours.put(address, mac);
         if (hasIpv6) {
-          neighbours.put(OverlayNames.ipv6(network.pools(), address), mac);
+          neighbours.put(DualStack.ipv6(network.pools(), address), mac);
         }
       }
     }
@@ -67,7 +68,7 @@ final class Overlays {
       if (gateway && vip != null) {
         neighbours.put(vip, gatewayMac);
         if (hasIpv6) {
-          neighbours.put(OverlayNames.ipv6(network.pools(), vip), gatewayMac);
+          neighbours.put(DualStack.ipv6(network.pools(), vip), gatewayMac);
         }
       }
     }

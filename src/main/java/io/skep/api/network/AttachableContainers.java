@@ -20,6 +20,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.model.Failures;
+import io.skep.model.spec.DualStack;
 import io.skep.protocol.OverlayAttachment;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,7 +238,7 @@ public final class AttachableContainers {
               place -> {
                 OverlayAttachment attachment = place.attachment();
                 String ip = OverlayNames.ip(attachment);
-                String ipv6 = OverlayNames.ipv6(attachment.network().pools(), ip);
+                String ipv6 = DualStack.ipv6(attachment.network().pools(), ip);
                 ObjectNode ipam = endpoint.putObject("IPAMConfig").put("IPv4Address", ip);
                 if (!ipv6.isEmpty()) {
                   ipam.put("IPv6Address", ipv6);

@@ -1,0 +1,34 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import java.util.List;
+import java.util.Objects;
+
+/** In an overlay network, an IPv6 address has the same place in its subnet as the IPv4 address. */
+public final class DualStack {
+  private DualStack() {}
+
+  /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
+  public static String ipv6(List<IpamPool> pools, String address) {
+    if (pools.stream().noneMatch(pool -> String.valueOf(pool.subnet()).contains(":"))) {
+      return "";
+    }
+    long number = Ipv4Block.address(address).orElseThrow();
+    long place = 0;
+    for (IpamPool pool : pools.stream().filter(IpamPool::ofIpv4).toList()) {
+      Ipv4Block block = Ipv4Block.parse(pool.subnet()).orElseThrow();
+      if (block.contains(number)) {
+        place += number - block.base();
+        break;
+      }
+      place += block.size();
+    }
+    long places = place;
+    return pools.stream()
+        .filter(pool -> !pool.ofIpv4())
+        .findFirst()
+        .map(pool -> Objects.requireNonNull(pool.subnet()))
+        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.first(subnet), places)))
+        .orElse("");
+  }
+}
