@@ -59,12 +59,14 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                             ? ImportStep.idle(Action.MISSING, step.kind(), step.name(), "")
                             : step)
                 .toList();
+    DataDoubts doubts = DataDoubts.of(source, scope, steps);
     return new MigrationPlan(
         steps,
-        warnings(source, steps),
+        Stream.concat(doubts.warnings().stream(), warnings(source, steps).stream()).toList(),
         Stream.of(
                 nodeRefusals(source),
                 secretRefusals(steps),
+                doubts.refusals().stream(),
                 steps.stream().flatMap(step -> refusal(step, source).stream()))
             .flatMap(each -> each)
             .toList());

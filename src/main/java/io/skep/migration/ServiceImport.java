@@ -112,7 +112,9 @@ final class ServiceImport {
       spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
       notes.add("with 0 replicas, as it has ended and would run again");
     }
-    if (!hosts.isEmpty() && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)) {
+    if (!hosts.isEmpty()
+        && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)
+        && DataHosts.check(spec).isEmpty()) {
       spec = spec.withLabel(DataHosts.LABEL, DataHosts.value(hosts));
       notes.add(data(hosts));
     }

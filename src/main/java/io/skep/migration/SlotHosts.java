@@ -1,5 +1,7 @@
 package io.skep.migration;
 
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -19,8 +21,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the host that has the data of each slot of a service. The old swarm's tasks tell. A slot
- * without any, as of a service that is scaled to 0, is looked for on the nodes of the new swarm.
+ * Finds the host that has the data of each slot of a service. The operator's label tells, or else
+ * the old swarm's tasks. A slot without any, as of a service that is scaled to 0, is looked for on
+ * the nodes of the new swarm.
  *
  * @param copy the service's spec for the new swarm
  */
@@ -78,16 +81,55 @@ record SlotHosts(
 
   private boolean isUnsure() {
     return source.nodes().size() != 1
+        && !isDeclaredEmpty()
         && !sources().isEmpty()
         && !ofTasks().keySet().containsAll(slots());
   }
 
   private SortedMap<Long, String> ofTasks() {
     SortedMap<Long, String> hosts = new TreeMap<>();
-    if (!sources().isEmpty()) {
+    if (!sources().isEmpty() && !isDeclaredEmpty()) {
       slots().forEach(slot -> ofTasks(slot).ifPresent(host -> hosts.put(slot, host)));
+      hosts.putAll(chosen());
     }
     return hosts;
+  }
+
+  private boolean isDeclaredEmpty() {
+    return service.spec().label(DataHosts.LABEL).filter(DataHosts.NONE::equals).isPresent();
+  }
+
+  /** Returns the hosts that the service's own label names, also by the id of their old node. */
+  SortedMap<Long, String> chosen() {
+    SortedMap<Long, String> hosts = new TreeMap<>(DataHosts.of(service.spec()));
+    hosts.replaceAll((_, host) -> source.node(host).map(Inventory.Node::hostname).orElse(host));
+    return hosts;
+  }
+
+  /** Returns the hosts of each slot that has run on several, unless the operator has chosen. */
+  SortedMap<Long, List<String>> scattered() {
+    SortedMap<Long, List<String>> all = new TreeMap<>();
+    if (!sources().isEmpty()
+        && !isDeclaredEmpty()
+        && !(DataPolicy.of(copy) instanceof DataPolicy.Freely)) {
+      slots().forEach(slot -> all.put(slot, ranOn(slot)));
+    }
+    all.keySet().removeAll(chosen().keySet());
+    all.values().removeIf(hosts -> hosts.size() < 2);
+    return all;
+  }
+
+  private List<Inventory.Task> started(long slot) {
+    return service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
+  }
+
+  /** Returns the hosts on which a slot has run, the last one first. */
+  List<String> ranOn(long slot) {
+    return started(slot).stream()
+        .flatMap(task -> source.node(task.node()).stream())
+        .map(Inventory.Node::hostname)
+        .distinct()
+        .toList();
   }
 
   /**
@@ -95,8 +137,7 @@ record SlotHosts(
    * several hosts, may have failed there for lack of its data.
    */
   private Optional<String> ofTasks(long slot) {
-    List<Inventory.Task> started =
-        service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
+    List<Inventory.Task> started = started(slot);
     if (source.nodes().size() == 1) {
       // A slot that has found no room must not take the port of one that has written.
       return Optional.of(source.nodes().getFirst().hostname())
@@ -115,17 +156,21 @@ record SlotHosts(
                     .filter(task -> oneHost || !task.state().equals("failed"))
                     .findFirst())
         .flatMap(task -> source.node(task.node()))
-        .map(last -> hasLeftMovedHost(started, last) ? UNKNOWN : last.hostname());
+        .map(Inventory.Node::hostname)
+        .map(last -> hasLostHost(slot, last) ? UNKNOWN : last);
   }
 
-  /** Docker Swarm has then started the slot with empty volumes, and both hosts may have data. */
-  private boolean hasLeftMovedHost(List<Inventory.Task> started, Inventory.Node last) {
-    return scope instanceof ImportScope.HostByHost
-        && started.stream()
-            .flatMap(task -> source.node(task.node()).stream())
-            .anyMatch(
-                node ->
-                    !node.hostname().equals(last.hostname()) && target.hasHost(node.hostname()));
+  /**
+   * Whether an earlier host of the slot is down or has moved. Docker Swarm has then started the
+   * slot with empty volumes, and both hosts may have data.
+   */
+  private boolean hasLostHost(long slot, String last) {
+    return ranOn(slot).stream()
+        .filter(host -> !host.equals(last))
+        .anyMatch(
+            host ->
+                !source.hasHost(host)
+                    || (scope instanceof ImportScope.HostByHost && target.hasHost(host)));
   }
 
   /** Returns the slots that have tasks, and those that scaling up would add; at least one. */

@@ -49,6 +49,14 @@ final class SlotHostsTest {
     assertThat(hosts(old.copy("db"))).isEqualTo(label);
   }
 
+  @ParameterizedTest
+  @CsvSource({"w1, '1=w1,2=w1'", "1=idw1, '1=w1,2=m1'", "none, none"})
+  void theOperatorsLabelCountsBeforeTheTasks(String given, String label) {
+    String more = "{'Mode':{'Replicated':{'Replicas':2}},'Labels':{'io.skep.data.on':'%s'}}";
+    old.addWith("db", "app", volume("data"), more.formatted(given), "1@w2:running", "2@m1:running");
+    assertThat(hosts(old.copy("db"))).isEqualTo(label);
+  }
+
   /** The hosts answer what they have of what the plan asks. */
   private FoundData ask(Inventory target, Map<String, List<String>> present) {
     Map<String, List<String>> answers = new HashMap<>();
