@@ -10,45 +10,54 @@ import io.skep.migration.Inventory;
 import io.skep.model.UrlText;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
 
 /**
  * Tells the first manager which hosts are ready to move, before anything stops. A worker cannot
  * write to Docker Swarm, and firewalls allow no other way. But it can attach a container to a
  * network, which the manager sees. The container ends after seconds unless it is started again, so
- * a command that has been killed does not count. The network is named after the token and the
- * address, so neither does a command that could not join. Such a command learns of its mistake from
- * one more network, which is created last.
+ * a command that has been killed does not count. The network is named after the token, the address
+ * and the role, so neither does a command that could not join.
+ *
+ * <p>The manager answers by networks that are not attachable: the engine's refusal tells whether
+ * one exists.
  */
 record WaitingHosts(ApiClient engine) {
   private static final String PREFIX = "skep-migration-";
-  private static final String LAST = PREFIX + "0".repeat(12);
+
+  /** Exists only while the networks of all expected commands do. */
+  private static final String WAITING = PREFIX + "0".repeat(12);
+
+  /** Ends the signals. Docker Swarm may never release an attachment that it has stopped with. */
+  private static final String ENOUGH = PREFIX + "f".repeat(12);
+
   private static final Duration SIGNAL = Duration.ofSeconds(10);
 
   static boolean isOwnNetwork(String name) {
     return name.matches(PREFIX + "[0-9a-f]{12}");
   }
 
-  private static String networkName(String token, ControlPort manager) {
-    return PREFIX + JoinToken.fingerprint(token + manager).substring(0, 12);
+  private static String networkName(String token, ControlPort manager, boolean manages) {
+    return PREFIX + JoinToken.fingerprint(token + manager + manages).substring(0, 12);
   }
 
   /** On the first manager: waits until all these nodes have signalled. */
   void await(SavedSwarm saved, List<Inventory.Node> nodes, Progress progress) {
     ControlPort manager = ControlPort.at(saved.firstNode().manager());
+    remove(ENOUGH::equals);
     Map<String, String> networks = new HashMap<>();
     for (Inventory.Node node : saved.inventory().nodes()) {
       if (!node.id().equals(saved.manager())) {
-        networks.put(node.id(), network(networkName(saved.token(node), manager)));
+        networks.put(
+            node.id(), network(networkName(saved.token(node), manager, node.manages()), true));
       }
     }
-    String _ = network(LAST);
-    Set<String> mistaken = new HashSet<>();
+    String _ = network(WAITING, false);
     Map<String, Long> seen = new HashMap<>();
     String attachments = "/tasks?filters=" + UrlText.encode("{\"runtime\":[\"attachment\"]}");
     progress.require(
@@ -57,24 +66,15 @@ record WaitingHosts(ApiClient engine) {
           long now = System.nanoTime();
           for (JsonNode task : engine.get(attachments)) {
             String node = task.path("NodeID").asText();
-            List<String> targets = task.at("/Spec/Networks").findValuesAsText("Target");
-            if (targets.contains(networks.get(node))) {
+            if (task.at("/Spec/Networks").findValuesAsText("Target").contains(networks.get(node))) {
               seen.put(node, now);
-              mistaken.remove(node);
-            } else if (targets.stream().anyMatch(networks::containsValue)) {
-              mistaken.add(node);
             }
           }
           seen.values().removeIf(time -> now - time > SIGNAL.toNanos() / 2);
           List<String> absent =
               nodes.stream()
                   .filter(node -> !seen.containsKey(node.id()))
-                  .map(
-                      node ->
-                          node.hostname()
-                              + (mistaken.contains(node.id())
-                                  ? " (it was given the token of another role)"
-                                  : ""))
+                  .map(Inventory.Node::hostname)
                   .toList();
           return absent.isEmpty()
               ? absent
@@ -82,8 +82,26 @@ record WaitingHosts(ApiClient engine) {
         });
   }
 
+  /** On the first manager: ends the signals, and removes the networks. */
+  void dismiss(Progress progress) {
+    remove(WAITING::equals);
+    String _ = network(ENOUGH, false);
+    Optional<String> _ =
+        progress.await(
+            SIGNAL.multipliedBy(3),
+            () -> {
+              try {
+                remove(name -> !name.equals(ENOUGH));
+                return List.of();
+              } catch (CommandFailed inUse) {
+                return List.of("the other hosts to get ready");
+              }
+            });
+    remove(ENOUGH::equals);
+  }
+
   /** Returns the id of a network, which is created if need be. */
-  private String network(String name) {
+  private String network(String name, boolean attachable) {
     if (!networks().contains(name)) {
       engine.post(
           "/networks/create",
@@ -91,15 +109,21 @@ record WaitingHosts(ApiClient engine) {
               .createObjectNode()
               .put("Name", name)
               .put("Driver", "overlay")
-              .put("Attachable", true)
+              .put("Attachable", attachable)
               .put("Internal", true));
     }
     return engine.get("/networks/" + name + "?scope=swarm").path("Id").asText();
   }
 
-  /** On the first manager: removes the networks. */
+  /** On the first manager: removes the networks that an interrupted command has left. */
   void removeNetworks() {
-    networks()
+    remove(WAITING::equals);
+    remove(_ -> true);
+  }
+
+  private void remove(Predicate<String> which) {
+    networks().stream()
+        .filter(which)
         .forEach(name -> engine.call(Method.DELETE, "/networks/" + name + "?scope=swarm", ""));
   }
 
@@ -114,31 +138,36 @@ record WaitingHosts(ApiClient engine) {
 
   /**
    * On another host: signals until the result is cancelled. That completes by itself if the manager
-   * waits, but not for this token and address.
+   * waits, but not for this command.
    */
-  Future<?> signal(String token, ControlPort manager) {
+  Future<?> signal(String token, ControlPort manager, boolean manages) {
     new HostPrograms(engine).remove();
-    String own = container(networkName(token, manager), SIGNAL);
-    String probe = container(LAST, Duration.ZERO);
+    String own = container(networkName(token, manager, manages));
+    String waiting = container(WAITING);
+    String enough = container(ENOUGH);
     FutureTask<?> signal =
         new FutureTask<>(
             () -> {
-              do {
+              while (true) {
                 Progress.pause(Duration.ofSeconds(1));
-              } while (!(lacksNetwork(own) && starts(probe) && lacksNetwork(own)));
-              return true;
+                if (findsNetwork(enough)) {
+                  String _ = order(own, "stop");
+                } else if (lacksNetwork(own) && findsNetwork(waiting) && lacksNetwork(own)) {
+                  return true;
+                }
+              }
             });
     Thread.ofPlatform().daemon().start(signal);
     return signal;
   }
 
-  private String container(String network, Duration life) {
+  private String container(String network) {
     ObjectNode request =
         ApiClient.JSON
             .createObjectNode()
             .put("Image", new HostPrograms(engine).image())
             .put("StopSignal", "KILL");
-    request.putArray("Cmd").add("sleep").add(Long.toString(life.toSeconds()));
+    request.putArray("Cmd").add("sleep").add(Long.toString(SIGNAL.toSeconds()));
     request
         .withObject("/HostConfig")
         .put("NetworkMode", network)
@@ -146,19 +175,19 @@ record WaitingHosts(ApiClient engine) {
     return engine.post("/containers/create", request).path("Id").asText();
   }
 
-  private boolean starts(String container) {
-    return start(container).isEmpty();
+  private boolean findsNetwork(String container) {
+    return order(container, "start").contains("not manually attachable");
   }
 
   /** Only the swarm's own word counts, not that of an engine which has lost its managers. */
   private boolean lacksNetwork(String container) {
-    return start(container).contains("code = NotFound");
+    return order(container, "start").contains("code = NotFound");
   }
 
-  /** Starts a container; returns the engine's refusal, or nothing. */
-  private String start(String container) {
+  /** Starts or stops a container; returns the engine's refusal, or nothing. */
+  private String order(String container, String action) {
     try {
-      engine.call(Method.POST, "/containers/" + container + "/start", "");
+      engine.call(Method.POST, "/containers/" + container + "/" + action, "");
       return "";
     } catch (CommandFailed e) {
       return String.valueOf(e.getMessage());
