@@ -46,6 +46,7 @@ public final class ApiClient implements AutoCloseable {
   private final URI host;
   private final DockerHttpClient client;
   private final Map<String, String> environment;
+  private boolean isEngine;
   private @Nullable Consumer<String> onStale;
   private Consumer<String> onEarlier = ids -> {};
 
@@ -101,6 +102,12 @@ public final class ApiClient implements AutoCloseable {
   private static String pem(Path folder, String name) throws IOException {
     Path file = folder.resolve(name + ".pem");
     return Files.exists(file) ? TextFile.readAscii(file) : "";
+  }
+
+  /** Has the messages of this client speak of a Docker Engine, and returns it. */
+  public ApiClient ofEngine() {
+    isEngine = true;
+    return this;
   }
 
   /** Accepts outdated responses from now on; the listener hears why one may be outdated. */
@@ -279,6 +286,9 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private CommandFailed lost(IOException cause) {
+    if (isEngine) {
+      return new CommandFailed("the Docker Engine at " + host + " does not answer. Is it running?");
+    }
     return new CommandFailed(
         "cannot connect to the Skep daemon at "
             + host

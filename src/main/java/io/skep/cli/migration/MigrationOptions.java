@@ -47,7 +47,7 @@ final class MigrationOptions {
     Progress progress =
         new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
     try (FileChannel _ = folder.lock();
-        ApiClient docker = ofEngine.connect();
+        ApiClient docker = ofEngine.connect().ofEngine();
         ApiClient skep = api.connect()) {
       Path root = Path.of(engineInfo(docker).path("DockerRootDir").asText());
       step.on(
