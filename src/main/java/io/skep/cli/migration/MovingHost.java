@@ -74,6 +74,9 @@ record MovingHost(
       return host;
     }
     progress.require(ATTACH_LIMIT, () -> new PlainContainers(api).attach(host.attachments()));
+    new PlainContainers(api)
+        .revive(host.attachments())
+        .forEach(line -> progress.say("warning: " + line));
     return folder.write(host.with(List.of()));
   }
 

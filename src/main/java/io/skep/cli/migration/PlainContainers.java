@@ -2,6 +2,7 @@ package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.model.UrlText;
@@ -131,6 +132,32 @@ record PlainContainers(ApiClient api) {
       }
     }
     return lacking;
+  }
+
+  /**
+   * Starts those that a reboot in mid-move has kept from their network, and names the ones that
+   * still fail.
+   */
+  List<String> revive(List<Attachment> attachments) {
+    List<String> failures = new ArrayList<>();
+    for (String id : attachments.stream().map(Attachment::container).distinct().toList()) {
+      try {
+        JsonNode container = api.get("/containers/" + id + "/json");
+        if (!container.at("/State/Running").asBoolean()
+            && container.at("/State/Error").asText().contains("network")
+            && container
+                .at("/HostConfig/RestartPolicy/Name")
+                .asText()
+                .matches("always|unless-stopped")) {
+          api.call(Request.Method.POST, "/containers/" + id + "/start", "");
+        }
+      } catch (CommandFailed e) {
+        if (e.status() != 404 || String.valueOf(e.getMessage()).contains("network")) {
+          failures.add("container %.12s does not start: %s".formatted(id, e.getMessage()));
+        }
+      }
+    }
+    return failures;
   }
 
   /** The engine shows a chosen address like a fixed one, and a task may have got it meanwhile. */
