@@ -50,7 +50,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
     Optional<SavedSwarmFile> file =
         record.filter(HostRecord::movesFirst).map(host::file).filter(SavedSwarmFile::exists);
     Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
-    saved.ifPresent(it -> requireAllHosts(it.inventory(), skep));
+    saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
     MigrationOptions.confirm(
         yes, host.progress(), "This ends the way back to Docker Swarm on all hosts.");
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
@@ -72,7 +72,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
   }
 
   /** A host that moves later needs the file for its labels, and may have the only copy of data. */
-  private static void requireAllHosts(Inventory old, ApiClient skep) {
+  private static void requireAllHosts(Inventory old, ApiClient skep, Progress progress) {
     List<String> joined = SwarmReader.nodes(skep).stream().map(Inventory.Node::hostname).toList();
     List<String> absent =
         SwarmReader.target(skep, old).services().values().stream()
@@ -88,6 +88,13 @@ final class MigrateFinishCommand implements Callable<Integer> {
           "%s has data and has not moved. Move it, or change the label %s of the services that wait for it"
               .formatted(String.join(", ", absent), DataHosts.LABEL));
     }
+    old.nodes().stream()
+        .map(Inventory.Node::hostname)
+        .distinct()
+        .filter(name -> !joined.contains(name))
+        .forEach(
+            name ->
+                progress.say("warning: " + name + " has not moved, and will not get its labels"));
   }
 
   /** The labels have done their work where all tasks run. Removing them restarts nothing. */
