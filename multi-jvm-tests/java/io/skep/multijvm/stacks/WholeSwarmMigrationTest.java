@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -74,10 +75,11 @@ final class WholeSwarmMigrationTest {
       assertThat(swarm.run("w1", "join", "--token", old, swarm.address("m1")).err())
           .contains("--token is Docker Swarm's own");
       String mistyped = swarm.token("w1").replaceFirst(".{8}$", "00000000");
-      for (String host : List.of("w1", "m2")) {
-        assertThat(swarm.run(host, "join", "--token", mistyped, swarm.address("m1")).err())
-            .contains("the manager does not expect this token");
-      }
+      Map.of("w1", mistyped, "m2", swarm.token("w1"))
+          .forEach(
+              (host, token) ->
+                  assertThat(swarm.run(host, "join", "--token", token, swarm.address("m1")).err())
+                      .contains("the manager does not expect this token"));
       killAt(swarm.command("w1"), "Waiting for 'skep migrate start'");
       assertThat(page(swarm, "w1")).as("while a host is not ready").startsWith("row 68");
       CompletableFuture<Ran> manager = later(swarm.command("m2"));
@@ -206,6 +208,34 @@ final class WholeSwarmMigrationTest {
           .skep("import-swarm", "--from=" + swarm.file(), "--key=" + key, "--service=seed", "--yes")
           .orThrow();
       await().atMost(SOON).until(() -> skep.ok("service", "ps", "seed").contains("Complete"));
+    }
+  }
+
+  @Test
+  void theWayBackFollowsAMovedSlotAndStartsItOnceItsHostIsBack() throws Exception {
+    try (MovingSwarm swarm = new MovingSwarm(List.of("m1", "w1"))) {
+      swarm.start();
+      deployShop(swarm, "m1");
+      swarm.plan();
+      swarm.move();
+      String moved =
+          "-d --label-add=io.skep.data.move=freely --constraint-add=node.hostname==w1 db";
+      swarm.skep().ok(("service update " + moved).split(" ", -1));
+      await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@w1")::equals);
+      await()
+          .atMost(SOON)
+          .until(
+              () -> swarm.skep().ok("service", "ps", "db"),
+              it -> it.matches("(?s).* w1 +Running +Running.*"));
+
+      assertThat(swarm.run("m1", "back", "--yes", "--without=w1").orThrow())
+          .contains("db has fewer replicas than before", "run this again");
+      assertThat(swarm.docker().ok("service", "ls", "-f", "name=db", "--format={{.Replicas}}"))
+          .endsWith("/0");
+      swarm.run("w1", "back", "--yes").orThrow();
+      swarm.run("m1", "back", "--yes").orThrow();
+      await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@w1")::equals);
+      assertThat(swarm.run("m1", "back", "--yes").out()).contains("This host is in Docker Swarm");
     }
   }
 

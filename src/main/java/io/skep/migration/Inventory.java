@@ -48,6 +48,10 @@ public record Inventory(
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
 
+    Service with(ServiceSpec other) {
+      return new Service(id, other, ports, tasks);
+    }
+
     /** Returns how many tasks run. */
     public long running() {
       return tasks.stream().filter(Task::runs).count();
@@ -124,6 +128,11 @@ public record Inventory(
             .filter(
                 task -> node(task.node()).filter(it -> !except.contains(it.hostname())).isPresent())
             .count();
+  }
+
+  /** Returns the same objects with other services. */
+  public Inventory withServices(SortedMap<String, Service> others) {
+    return new Inventory(others, networks, secrets, configs, nodes, networkNames, volumes);
   }
 
   /** Returns the same objects with other nodes. */

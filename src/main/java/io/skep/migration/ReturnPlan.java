@@ -1,5 +1,6 @@
 package io.skep.migration;
 
+import io.skep.model.spec.DataHosts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Plans how Docker Swarm gets each slot back to its data, although it ignores volumes. The services
@@ -17,9 +19,13 @@ import java.util.TreeMap;
  *
  * @param replicas what each of these services has in the end
  * @param incomplete why a service gets fewer replicas than it had
+ * @param postponed those of them that wait for a host
  */
 public record ReturnPlan(
-    SortedMap<String, Long> replicas, List<Round> rounds, SortedMap<String, String> incomplete) {
+    SortedMap<String, Long> replicas,
+    List<Round> rounds,
+    SortedMap<String, String> incomplete,
+    Set<String> postponed) {
 
   /**
    * While only this node is active, services are scaled to these replicas.
@@ -35,10 +41,8 @@ public record ReturnPlan(
    * @param ready the ids of the nodes that are back
    */
   public static ReturnPlan of(Inventory saved, ImportScope.WholeSwarm scope, Set<String> ready) {
-    ReturnPlan plan = new ReturnPlan(new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
-    if (saved.nodes().size() == 1) {
-      return plan;
-    }
+    ReturnPlan plan =
+        new ReturnPlan(new TreeMap<>(), new ArrayList<>(), new TreeMap<>(), new TreeSet<>());
     ServiceImport services = new ImportPlan(saved, saved, Set.of(), scope).services();
     SortedMap<String, Deque<String>> open = new TreeMap<>();
     saved
@@ -48,12 +52,39 @@ public record ReturnPlan(
               SlotHosts slots = services.slotHosts(service);
               if (service.spec().replicas().orElse(0L) > 0
                   && !service.hasEnded()
-                  && !slots.sources().isEmpty()) {
+                  && !slots.sources().isEmpty()
+                  && (saved.nodes().size() > 1
+                      || !slots.chosen().values().stream().allMatch(saved::hasHost))) {
                 open.put(name, plan.nodes(name, slots, ready));
               }
             });
     plan.addRounds(open);
     return plan;
+  }
+
+  /**
+   * Returns the saved swarm, with the hosts on which its slots have run last in the new one. A slot
+   * may have been moved there, and has its newest data on that host.
+   */
+  public static Inventory following(Inventory saved, Inventory now, ImportScope.WholeSwarm scope) {
+    ServiceImport before = new ImportPlan(saved, saved, Set.of(), scope).services();
+    ServiceImport since = new ImportPlan(now, now, Set.of(), scope).services();
+    SortedMap<String, Inventory.Service> services = new TreeMap<>(saved.services());
+    services.replaceAll(
+        (name, service) -> {
+          SortedMap<Long, String> hosts = before.slotHosts(service).hosts(FoundData.NOTHING);
+          Inventory.Service copy = now.services().get(name);
+          if (copy == null || hosts.isEmpty()) {
+            return service;
+          }
+          SlotHosts slots = since.slotHosts(copy);
+          hosts.replaceAll((slot, host) -> slots.ranOn(slot).stream().findFirst().orElse(host));
+          hosts.values().removeIf(SlotHosts.UNKNOWN::equals);
+          return hosts.isEmpty()
+              ? service
+              : service.with(service.spec().withLabel(DataHosts.LABEL, DataHosts.value(hosts)));
+        });
+    return saved.withServices(services);
   }
 
   /**
@@ -74,6 +105,7 @@ public record ReturnPlan(
       if (node.isEmpty()) {
         incomplete.put(
             name, "slot %d has its data on %s, which is down".formatted(slot.getKey(), host));
+        postponed.add(name);
         break;
       }
       if (slots.hasDataPerSlot() && slot.getKey() != nodes.size() + 1L) {

@@ -5,7 +5,9 @@ import static io.skep.migration.OldSwarm.replicas;
 import static io.skep.migration.OldSwarm.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.PayloadSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,55 @@ final class MigrationPlanTest {
         .containsExactly("idw2{db=1}", "idw1{kv=1}", "idw2{kv=3}", "idw1{kv=4}");
     assertThat(plan.replicas()).isEqualTo(Map.of("db", 1L, "kv", 4L));
     assertThat(plan.incomplete()).isEmpty();
+  }
+
+  /** Docker Swarm had restarted the database on an empty volume, and the plan tied it to that. */
+  @Test
+  void aSlotThatHasLeftAHostWhichIsDownNeedsTheOperatorsChoice() {
+    String[] tasks = {"1@m1:running", "1@w1:shutdown"};
+    old.add("db", "app", volume("data"), tasks);
+    assertThat(whole().refusals()).isEmpty();
+    assertThat(whole().warnings()).anyMatch(it -> it.contains("on m1, and before on w1"));
+
+    old.source.nodes().set(1, OldSwarm.node("w1", true));
+    assertThat(whole().refusals())
+        .singleElement()
+        .asString()
+        .contains("service db: slot 1", "io.skep.data.on=1=HOST");
+    assertThat(old.copy("db").label(DataHosts.LABEL)).contains("1=unknown");
+
+    for (String label : List.of("'io.skep.data.on':'w1'", "'io.skep.data.move':'freely'")) {
+      old.addWith("db", "app", volume("data"), "{'Labels':{%s}}".formatted(label), tasks);
+      assertThat(whole().refusals()).as(label).isEmpty();
+    }
+    for (String wrong : List.of("w9", "1=")) {
+      String more = "{'Labels':{'io.skep.data.on':'%s'}}".formatted(wrong);
+      old.addWith("db", "app", volume("data"), more, tasks);
+      assertThat(whole().refusals())
+          .anyMatch(it -> it.contains("io.skep.data.on: ") && it.contains(wrong));
+    }
+  }
+
+  private MigrationPlan whole() {
+    return MigrationPlan.of(old.source, Set.of(), WHOLE);
+  }
+
+  @Test
+  void theWayBackFollowsASlotThatHasMovedInSkep() {
+    old.add("db", "app", volume("data"), "1@m1:running");
+    old.add("kv", "app", volume("keys"), "1@w2:running");
+    old.add("new", "app", volume("files"), "1@w2:running");
+    OldSwarm skep = new OldSwarm();
+    skep.source.nodes().add(OldSwarm.node("w3", false));
+    skep.add("db", "app", volume("data"), "1@:pending", "1@w1:shutdown", "1@m1:shutdown");
+    skep.add("kv", "app", volume("keys"), "1@:pending");
+    skep.add("new", "app", volume("files"), "1@w3:running");
+    ReturnPlan plan =
+        ReturnPlan.of(ReturnPlan.following(old.source, skep.source, WHOLE), WHOLE, ALL_BACK);
+    assertThat(plan.rounds())
+        .map(round -> round.node() + round.replicas())
+        .containsExactly("idw1{db=1}", "idw2{kv=1}");
+    assertThat(plan.postponed()).containsExactly("new");
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -85,7 +87,11 @@ record DockerSwarm(ApiClient engine, Progress progress) {
 
   /** Starts the stopped tasks again, and returns the plan by which it did. */
   ReturnPlan restart(SavedSwarm saved) {
-    Inventory old = saved.inventory();
+    SortedMap<String, Inventory.Service> services = new TreeMap<>(saved.inventory().services());
+    List<String> present =
+        engine.get("/services").valueStream().map(it -> it.path("ID").asText()).toList();
+    services.values().removeIf(service -> !present.contains(service.id()));
+    Inventory old = saved.inventory().withServices(services);
     ReturnPlan plan = ReturnPlan.of(old, saved.scope(), nodesUp());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
     progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));

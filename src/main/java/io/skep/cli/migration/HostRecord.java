@@ -9,9 +9,14 @@ import java.util.List;
  * @param file the saved swarm; empty unless this is the manager that moves first
  * @param membership the section {@code Swarm} of the engine's info, from before the move
  * @param attachments those of plain containers that are still to be made again
+ * @param sendsLogins whether the services get the user's registry logins
  */
 record HostRecord(
-    Stage stage, String file, JsonNode membership, List<PlainContainers.Attachment> attachments) {
+    Stage stage,
+    String file,
+    JsonNode membership,
+    List<PlainContainers.Attachment> attachments,
+    boolean sendsLogins) {
 
   /** In the order in which a host passes them. */
   enum Stage {
@@ -26,19 +31,29 @@ record HostRecord(
     /** Skep has all objects. */
     MOVED,
     /** The host is on its way back. */
-    RETURNING;
+    RETURNING,
+    /** The host is back, and the file has only the services that wait for other hosts. */
+    RETURNED;
 
     boolean isBefore(Stage other) {
       return compareTo(other) < 0;
     }
   }
 
+  HostRecord(Stage stage, String file, JsonNode membership) {
+    this(stage, file, membership, List.of(), false);
+  }
+
+  HostRecord withLogins() {
+    return new HostRecord(stage, file, membership, attachments, true);
+  }
+
   HostRecord at(Stage next) {
-    return new HostRecord(next, file, membership, attachments);
+    return new HostRecord(next, file, membership, attachments, sendsLogins);
   }
 
   HostRecord with(List<PlainContainers.Attachment> others) {
-    return new HostRecord(stage, file, membership, others);
+    return new HostRecord(stage, file, membership, others, sendsLogins);
   }
 
   boolean movesFirst() {

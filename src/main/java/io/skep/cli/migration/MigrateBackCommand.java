@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.Inventory;
+import io.skep.migration.ReturnPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,49 +57,89 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (options.hasEngineMoved()) {
       throw new CommandFailed("/run/docker.sock is Skep's; run 'skep docker-socket disable' first");
     }
-    if (found.isPresent() && found.get().stage() != Stage.PLANNED) {
-      result.set("incomplete", ApiClient.JSON.valueToTree(comeBack(host, found.get())));
+    Optional<HostRecord> record = found.filter(it -> it.stage() != Stage.PLANNED);
+    Optional<HostRecord> returned = host.folder().returned();
+    Optional<ReturnPlan> plan = Optional.empty();
+    if (record.isPresent()) {
+      plan = comeBack(host, record.get());
+    } else if (returned.isPresent()) {
+      plan = Optional.of(restart(host, returned.get()));
     } else {
       host.progress().say("This host is in Docker Swarm");
     }
+    result.set(
+        "incomplete",
+        ApiClient.JSON.valueToTree(plan.map(ReturnPlan::incomplete).orElseGet(TreeMap::new)));
+    Optional<SavedSwarm> rest =
+        plan.map(ReturnPlan::postponed)
+            .filter(names -> !names.isEmpty())
+            .map(names -> host.file(record.or(() -> returned).orElseThrow()).read().only(names));
     tidyUp(host);
+    if (rest.isPresent()) {
+      HostRecord later =
+          new HostRecord(Stage.RETURNED, host.folder().rest().toString(), host.docker().info());
+      host.file(later).write(rest.get());
+      host.folder().write(later);
+      host.progress().say("When the missing hosts are back, run this again to start their slots");
+    }
     options.api.print(spec, result, _ -> {});
   }
 
-  /** Returns the services that have fewer replicas than before, each with the reason. */
-  private Map<String, String> comeBack(MovingHost host, HostRecord before) throws IOException {
-    Optional<SavedSwarm> saved =
-        Optional.of(before).filter(HostRecord::movesFirst).map(it -> host.file(it).read());
-    HostRecord record = before;
-    DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
-    if (record.stage() == Stage.PAUSING) {
-      swarm.activate(saved.orElseThrow().inventory());
+  /** Returns the plan by which this host has started the tasks, if that is its part. */
+  private Optional<ReturnPlan> comeBack(MovingHost host, HostRecord before) throws IOException {
+    if (before.stage() == Stage.PAUSING) {
+      new DockerSwarm(host.engine(), host.progress())
+          .activate(host.file(before).read().inventory());
       host.progress().say("Docker Swarm runs as before");
-      return Map.of();
+      return Optional.empty();
+    }
+    if (before.movesFirst()) {
+      host.file(before).read(); // Without it, the tasks could not be started.
     }
     host.docker().directory().requireWhole();
-    record = leaveSkep(host, record);
+    HostRecord record = leaveSkep(host, before);
     host.context().useEngine();
     host.docker().resume(record);
-    Map<String, String> incomplete = Map.of();
-    if (saved.isPresent()) {
-      swarm.awaitNodes(
-          saved.get().inventory().nodesUp().stream()
-              .filter(node -> !without.contains(node.hostname()))
-              .toList());
-      incomplete = swarm.restart(saved.get()).incomplete();
-      incomplete.forEach(
-          (service, why) ->
-              host.progress()
-                  .say("warning: " + service + " has fewer replicas than before: " + why));
-    }
+    Optional<ReturnPlan> plan =
+        record.movesFirst() ? Optional.of(restart(host, record)) : Optional.empty();
     host.attach(host.engine(), record);
     host.progress()
         .say(
-            saved.isPresent()
+            record.movesFirst()
                 ? "Docker Swarm runs again"
-                : "This host is back; its tasks start once all hosts are");
-    return incomplete;
+                : "This host is back; 'skep migrate back' on the first manager starts its tasks");
+    return plan;
+  }
+
+  private ReturnPlan restart(MovingHost host, HostRecord record) {
+    SavedSwarm saved = host.file(record).read();
+    DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
+    swarm.awaitNodes(
+        saved.inventory().nodesUp().stream()
+            .filter(node -> !without.contains(node.hostname()))
+            .toList());
+    ReturnPlan plan = swarm.restart(saved);
+    plan.incomplete()
+        .forEach(
+            (service, why) ->
+                host.progress()
+                    .say("warning: " + service + " has fewer replicas than before: " + why));
+    return plan;
+  }
+
+  /** Other hosts may have left, so Skep may have no leader. */
+  private static void noteHosts(MovingHost host, SavedSwarmFile file) {
+    SavedSwarm saved = file.read();
+    Inventory now;
+    try {
+      host.skep().api().allowStale(_ -> {});
+      now = SwarmReader.slots(host.skep().api());
+    } catch (CommandFailed e) {
+      host.progress()
+          .say("warning: slots start on their hosts from before the move: " + e.getMessage());
+      return;
+    }
+    file.write(saved.with(ReturnPlan.following(saved.inventory(), now, saved.scope())));
   }
 
   /**
@@ -113,6 +155,9 @@ final class MigrateBackCommand implements Callable<Integer> {
           "Docker Swarm comes back with the specs from before the move, and today's data.");
       if (inSkep && record.attachments().isEmpty()) {
         record = record.with(new PlainContainers(host.engine()).attachments());
+      }
+      if (inSkep && record.movesFirst()) {
+        noteHosts(host, host.file(record));
       }
       record = host.folder().write(record.at(Stage.RETURNING));
     }
@@ -140,7 +185,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (host.folder().read().filter(HostRecord::movesFirst).isPresent()) {
       host.progress()
           .await(
-              Duration.ofMinutes(1),
+              Duration.ofSeconds(15),
               () -> {
                 new WaitingHosts(host.engine()).removeNetworks();
                 return List.of();

@@ -88,17 +88,18 @@ final class MigrateJoinCommand implements Callable<Integer> {
           "the manager does not expect this token at %s (expected: this host's command of the plan)"
               .formatted(manager));
     }
-    return new HostRecord(Stage.PLANNED, "", membership, List.of());
+    return new HostRecord(Stage.PLANNED, "", membership);
   }
 
   /** Returns Skep's root certificate once it runs there; empty if another command is awaited. */
   private static Optional<String> awaitManager(
       MovingHost host, ControlPort manager, JoinToken token) throws IOException {
-    if (host.docker().directory().node().isManager()) {
+    boolean manages = host.docker().directory().node().isManager();
+    if (manages) {
       manager.requireRaftPort();
     }
     List<String> roots = new ArrayList<>();
-    Future<?> signal = new WaitingHosts(host.engine()).signal(token.text(), manager);
+    Future<?> signal = new WaitingHosts(host.engine()).signal(token.text(), manager, manages);
     try {
       host.progress()
           .require(

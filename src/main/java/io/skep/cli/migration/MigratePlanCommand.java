@@ -5,7 +5,6 @@ import io.skep.cli.migration.HostRecord.Stage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,8 +54,7 @@ final class MigratePlanCommand implements Callable<Integer> {
     SavedSwarm saved = survey.read(host, earlier);
     file.write(saved);
     host.folder()
-        .write(
-            new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info(), List.of()));
+        .write(new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info()));
     PlanReport report = PlanReport.of(saved, host);
     report.json().put("file", file.file().toString()).put("key", file.key().toString());
     options.api.print(spec, report.json(), out -> print(report, file, out));

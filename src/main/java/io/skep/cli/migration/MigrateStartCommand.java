@@ -86,14 +86,14 @@ final class MigrateStartCommand implements Callable<Integer> {
         throw new CommandFailed("--without: " + name + " (expected: a host of the plan)");
       }
     }
-    Map<String, String> logins = logins(saved, host.progress());
+    boolean sendsLogins = withRegistryAuth || record.sendsLogins();
     DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
     if (record.stage() == Stage.PLANNED) {
       saved = prepare(host, file, saved);
-      record =
-          host.folder()
-              .write(new HostRecord(Stage.PAUSING, record.file(), host.docker().info(), List.of()));
+      record = new HostRecord(Stage.PAUSING, record.file(), host.docker().info());
     }
+    Map<String, String> logins = sendsLogins ? logins(saved, host.progress()) : Map.of();
+    record = host.folder().write(sendsLogins ? record.withLogins() : record);
     if (record.stage() == Stage.PAUSING) {
       swarm.pause();
       saved = saved.with(SwarmReader.source(host.engine()).withNodes(saved.inventory().nodes()));
@@ -129,7 +129,9 @@ final class MigrateStartCommand implements Callable<Integer> {
       return saved;
     }
     report.printCommands(progress.out());
-    new WaitingHosts(host.engine()).await(saved, others(saved), progress);
+    WaitingHosts waiting = new WaitingHosts(host.engine());
+    waiting.await(saved, others(saved), progress);
+    waiting.dismiss(progress);
     saved = reread(host, file, saved); // The wait may have been long.
     report = PlanReport.of(saved, host);
     if (report.isRefused()) {
@@ -155,14 +157,14 @@ final class MigrateStartCommand implements Callable<Integer> {
         .toList();
   }
 
-  private Map<String, String> logins(SavedSwarm saved, Progress progress) throws IOException {
+  private static Map<String, String> logins(SavedSwarm saved, Progress progress)
+      throws IOException {
     Map<String, String> logins = new TreeMap<>();
-    if (withRegistryAuth) {
-      RegistryLogins.of(
-              saved.inventory().services().values().stream().map(it -> it.spec().image()),
-              line -> progress.say("warning: " + line))
-          .forEachEntry((image, login) -> logins.put(image, login.asText()));
-    }
+    RegistryLogins.of(
+            saved.inventory().services().values().stream().map(it -> it.spec().image()),
+            line -> progress.say("warning: " + line))
+        .forEachEntry((image, login) -> logins.put(image, login.asText()));
+
     return logins;
   }
 

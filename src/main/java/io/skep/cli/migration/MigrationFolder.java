@@ -23,6 +23,12 @@ record MigrationFolder(Path data) {
     return data.resolve("migration.key");
   }
 
+  /** Returns the file for the services that a way back has left waiting. */
+  Path rest() throws IOException {
+    create(folder());
+    return folder().resolve("rest.age");
+  }
+
   /** Returns where the engine's swarm directory is kept. */
   Path dockerSwarm() {
     return folder().resolve("docker-swarm");
@@ -54,7 +60,17 @@ record MigrationFolder(Path data) {
     return file;
   }
 
+  /** Returns the record of a migration that is planned or under way. */
   Optional<HostRecord> read() throws IOException {
+    return stored().filter(host -> host.stage() != HostRecord.Stage.RETURNED);
+  }
+
+  /** Returns the record of a way back that has left services waiting for their hosts. */
+  Optional<HostRecord> returned() throws IOException {
+    return stored().filter(host -> host.stage() == HostRecord.Stage.RETURNED);
+  }
+
+  private Optional<HostRecord> stored() throws IOException {
     return Files.exists(recordFile())
         ? Optional.of(ApiClient.JSON.readValue(recordFile().toFile(), HostRecord.class))
         : Optional.empty();

@@ -7,6 +7,7 @@ import io.skep.migration.MigrationPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,13 @@ record SavedSwarm(
   /** Returns the same swarm with other objects. */
   SavedSwarm with(Inventory other) {
     return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity);
+  }
+
+  /** Returns the same swarm with only these services, and without secrets. */
+  SavedSwarm only(Set<String> names) {
+    SortedMap<String, Inventory.Service> services = new TreeMap<>(inventory.services());
+    services.keySet().retainAll(names);
+    return with(inventory.withServices(services)).withoutSecrets();
   }
 
   /** Returns the same swarm without keys and values of secrets. */

@@ -92,6 +92,19 @@ final class SwarmReader {
     return all;
   }
 
+  /** Returns only the services, their tasks and the nodes. */
+  static Inventory slots(ApiClient api) {
+    Map<String, List<Inventory.Task>> tasks = tasks(api);
+    return new Inventory(
+        each(byName(api.get("/services"), "/Spec/Name"), service -> service(service, tasks)),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        nodes(api),
+        Map.of(),
+        new TreeMap<>());
+  }
+
   /** Returns the swarm that is copied to. Listing volumes takes another right. */
   static Inventory target(ApiClient api, Inventory source) {
     return inventory(api, !source.volumes().isEmpty(), Map.of());
