@@ -78,6 +78,20 @@ final class ProjectHost implements AutoCloseable {
         : compose(project, release, "down");
   }
 
+  /**
+   * The engine starts Compose's containers all at once, and gives up on one that shares the network
+   * of a slower one. An operator would start that.
+   */
+  void restartEngine() {
+    host.restartEngine();
+    if (!hasSkep()) {
+      String format = "--format={{.HostConfig.NetworkMode}}";
+      plain.engine().lines("ps", "-aq", "--filter=status=exited").stream()
+          .filter(id -> plain.engine().ok("inspect", format, id).startsWith("container:"))
+          .forEach(id -> plain.engine().ok("start", id));
+    }
+  }
+
   /** Runs a shell script on the host, in the folder of a project. */
   Ran onHost(Project project, String script) {
     return run(project, Map.of(), List.of("sh", "-c", script));

@@ -82,7 +82,7 @@ final class ProjectTrial {
     if (step == Step.UPDATE || step == Step.UPGRADE) {
       release++;
     } else if (step == Step.ENGINE) {
-      host.host().restartEngine();
+      host.restartEngine();
     } else if (step == Step.TAKEOVER && side == Side.SKEP) {
       host.startSkep();
     }
