@@ -52,8 +52,9 @@ final class SlotHostsTest {
   @ParameterizedTest
   @CsvSource({"w1, '1=w1,2=w1'", "1=idw1, '1=w1,2=m1'", "none, none"})
   void theOperatorsLabelCountsBeforeTheTasks(String given, String label) {
-    String more = "{'Mode':{'Replicated':{'Replicas':2}},'Labels':{'io.skep.data.on':'%s'}}";
-    old.addWith("db", "app", volume("data"), more.formatted(given), "1@w2:running", "2@m1:running");
+    String more =
+        "{'Mode':{'Replicated':{'Replicas':2}},'Labels':{'io.skep.data.on':'%s'}}".formatted(given);
+    old.addWith("db", "app", volume("data"), more, "1@w2:running", "2@m1:running");
     assertThat(hosts(old.copy("db"))).isEqualTo(label);
   }
 
