@@ -201,8 +201,8 @@ final class AddressesTest {
                   .as(name)
                   .contains("skep move --manager", "Renumber a swarm"));
     }
-    assertThat(skep("m2", "health").out()).contains("skep move --manager");
-    assertThat(skep("w1", "doctor").out()).contains("skep move --manager");
+    soon(() -> assertThat(skep("m2", "health").out()).contains("skep move --manager"));
+    soon(() -> assertThat(skep("w1", "doctor").out()).contains("skep move --manager"));
 
     assertThat(Upkeep.Standing.of(host("m1")).error()).contains("is not on this host");
     run("m1", steps.get(0).replace("NEW-ADDRESS", ADDRESSES.get("m1")));
