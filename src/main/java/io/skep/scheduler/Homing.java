@@ -179,9 +179,10 @@ record Homing(
   }
 
   private static Choice ruledOut(Service service, DataPolicy policy, Home home, String why) {
+    boolean isImplied = service.spec().label(DataPolicy.LABEL).isEmpty();
     String rule =
-        home.isNamed() || service.spec().label(DataHosts.LABEL).isPresent()
-            ? "see the label " + DataHosts.LABEL
+        home.isNamed() || isImplied
+            ? "see the label " + (home.isNamed() ? DataHosts.LABEL : DataPolicy.LABEL)
             : DataPolicy.LABEL + "=never";
     return policy instanceof DataPolicy.Never
         ? new Wait(home.node(), waiting(home, why) + rule, null)
