@@ -31,6 +31,18 @@ record DataDoubts(List<String> warnings, List<String> refusals) {
                     "service %s: label %s: %s (expected: a host of the swarm)"
                         .formatted(name, DataHosts.LABEL, host)));
     slots
+        .chosen()
+        .forEach(
+            (slot, host) ->
+                slots.ranOn(slot).stream()
+                    .limit(1)
+                    .filter(last -> !last.equals(host))
+                    .forEach(
+                        last ->
+                            warnings.add(
+                                "service %s: slot %d leaves its data on %s, as the label %s names %s"
+                                    .formatted(name, slot, last, DataHosts.LABEL, host))));
+    slots
         .scattered()
         .forEach(
             (slot, hosts) -> {

@@ -104,6 +104,8 @@ final class MigrationPlanTest {
       old.addWith("db", "app", volume("data"), "{'Labels':{%s}}".formatted(label), tasks);
       assertThat(whole().refusals()).as(label).isEmpty();
     }
+    old.addWith("db", "app", volume("data"), "{'Labels':{'io.skep.data.on':'w1'}}", tasks);
+    assertThat(whole().warnings()).anyMatch(it -> it.contains("slot 1 leaves its data on m1"));
     for (String wrong : List.of("w9", "1=")) {
       String more = "{'Labels':{'io.skep.data.on':'%s'}}".formatted(wrong);
       old.addWith("db", "app", volume("data"), more, tasks);

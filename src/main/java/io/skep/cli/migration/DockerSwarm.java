@@ -3,6 +3,7 @@ package io.skep.cli.migration;
 import io.skep.cli.client.ApiClient;
 import io.skep.migration.Inventory;
 import io.skep.migration.ReturnPlan;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import java.time.Duration;
@@ -145,11 +146,19 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         && wanted.stream().noneMatch(task -> task.node().isEmpty());
   }
 
+  /** Also keeps the operator's label true, as it decides the next migration. */
   private void scale(Inventory saved, String service, long replicas) {
+    Optional<String> hosts =
+        Objects.requireNonNull(saved.services().get(service)).spec().label(DataHosts.LABEL);
     Updates.spec(
         engine,
         "/services/" + id(saved, service),
-        spec -> spec.withObject("/Mode/Replicated").put("Replicas", replicas));
+        spec -> {
+          spec.withObject("/Mode/Replicated").put("Replicas", replicas);
+          if (spec.path("Labels").has(DataHosts.LABEL)) {
+            hosts.ifPresent(value -> spec.withObject("/Labels").put(DataHosts.LABEL, value));
+          }
+        });
   }
 
   private static String id(Inventory saved, String service) {
