@@ -144,7 +144,7 @@ record PlainContainers(ApiClient api) {
       try {
         JsonNode container = api.get("/containers/" + id + "/json");
         if (!container.at("/State/Running").asBoolean()
-            && container.at("/State/Error").asText().contains("network")
+            && !container.at("/State/Error").asText().isEmpty()
             && container
                 .at("/HostConfig/RestartPolicy/Name")
                 .asText()
