@@ -60,6 +60,11 @@ final class MigrateJoinCommand implements Callable<Integer> {
         host.leaveDockerSwarm(begun.isPresent() ? begun.get() : await(host, manager, parsed));
     host.skep().join(manager.toString(), parsed.text(), host.docker().directory().addresses());
     host.progress().say("This host has joined Skep");
+    boolean manages = host.skep().api().get("/info").at("/Swarm/ControlAvailable").asBoolean();
+    if (manages && !host.docker().directory().node().isManager()) {
+      host.progress()
+          .say("warning: the token has made this worker a manager; see 'docker node demote'");
+    }
     host.settleIn(host.folder().write(record.at(Stage.MOVED)));
     options.api.print(spec, ApiClient.JSON.createObjectNode().put("state", "moved"), _ -> {});
   }
