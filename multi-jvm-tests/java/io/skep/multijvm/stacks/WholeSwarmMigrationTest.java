@@ -172,6 +172,7 @@ final class WholeSwarmMigrationTest {
       Ran alone = swarm.run("m1", "start", "--yes", "--without=w1", "--timeout=5s");
       DockerCli skep = swarm.skep();
       assertThat(alone.out()).contains("Skep has all services");
+      assertThat(alone.err()).contains("data are on w1, which has not moved");
       assertThat(skep.ok("service", "ps", "--no-trunc", "db"))
           .contains("waiting for w1 (not joined yet)");
       assertThat(skep.ok("service", "ps", "--no-trunc", "web"))
@@ -236,6 +237,30 @@ final class WholeSwarmMigrationTest {
       swarm.run("m1", "back", "--yes").orThrow();
       await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@w1")::equals);
       assertThat(swarm.run("m1", "back", "--yes").out()).contains("This host is in Docker Swarm");
+    }
+  }
+
+  /** A reboot in mid-move locked the new swarm with a key that nobody had seen. */
+  @Test
+  void autolockBeginsOnlyWhenItsKeyIsShown() throws Exception {
+    try (MovingSwarm swarm = new MovingSwarm(List.of("m1", "w1"))) {
+      swarm.start("--autolock");
+      deployShop(swarm, "m1");
+      swarm.plan();
+      CompletableFuture<Void> worker =
+          CompletableFuture.runAsync(
+              () -> killAt(swarm.command("w1"), "has left Docker Swarm"),
+              Thread::startVirtualThread);
+      killAt(swarm.command("m1"), "Waiting for w1 to join");
+      worker.join();
+      swarm.daemon("m1").kill9();
+      swarm.daemon("m1").restart();
+
+      CompletableFuture<Ran> joined = later(swarm.command("w1"));
+      String said = Ran.of(MovingSwarm.LIMIT, swarm.command("m1")).orThrow();
+      joined.join().orThrow();
+      assertThat(said).contains("must keep: " + swarm.skep().ok("swarm", "unlock-key", "-q"));
+      assertThat(said).contains("SWMKEY-1-");
     }
   }
 

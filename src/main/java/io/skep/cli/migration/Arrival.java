@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.migration.ImportPlan;
 import io.skep.migration.Inventory;
+import io.skep.model.spec.DataHosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,20 @@ record Arrival(Inventory old, ApiClient skep) {
     List<String> names =
         nodes.stream().map(Inventory.Node::hostname).filter(name -> !now.hasHost(name)).toList();
     return names.isEmpty() ? names : List.of(String.join(", ", names) + " to join");
+  }
+
+  /** Returns the hosts of the old swarm that a slot waits for, and that have not joined. */
+  List<String> absentWithData() {
+    Inventory now = SwarmReader.target(skep, old);
+    return now.services().values().stream()
+        .flatMap(service -> DataHosts.of(service.spec()).values().stream())
+        .distinct()
+        .filter(name -> isNode(old, name) && !isNode(now, name))
+        .toList();
+  }
+
+  private static boolean isNode(Inventory swarm, String hostname) {
+    return swarm.nodes().stream().anyMatch(node -> node.hostname().equals(hostname));
   }
 
   /** Names the services with a slot whose host is not known. */

@@ -74,15 +74,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
   /** A host that moves later needs the file for its labels, and may have the only copy of data. */
   private static void requireAllHosts(Inventory old, ApiClient skep, Progress progress) {
     List<String> joined = SwarmReader.nodes(skep).stream().map(Inventory.Node::hostname).toList();
-    List<String> absent =
-        SwarmReader.target(skep, old).services().values().stream()
-            .flatMap(service -> DataHosts.of(service.spec()).values().stream())
-            .filter(
-                name ->
-                    !joined.contains(name)
-                        && old.nodes().stream().anyMatch(it -> it.hostname().equals(name)))
-            .distinct()
-            .toList();
+    List<String> absent = new Arrival(old, skep).absentWithData();
     if (!absent.isEmpty()) {
       throw new CommandFailed(
           "%s has data and has not moved. Move it, or change the label %s of the services that wait for it"

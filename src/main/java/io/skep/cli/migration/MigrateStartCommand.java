@@ -14,6 +14,7 @@ import io.skep.migration.Inventory;
 import io.skep.model.spec.DataHosts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -191,16 +192,17 @@ final class MigrateStartCommand implements Callable<Integer> {
     // What the operator has removed since the move stays removed.
     ArrayNode steps = copy.run(step -> creates || step.action() == ImportStep.Action.LABEL);
     requireDone(steps, progress);
-    HostRecord moved = host.folder().write(record.at(Stage.MOVED));
-    if (saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
-      progress.say(
-          "The new key to unlock managers, which you must keep: "
-              + skep.get("/swarm/unlockkey").path("UnlockKey").asText());
+    if (creates && saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
+      progress.say("The new key to unlock managers, which you must keep: " + host.skep().lock());
     }
+    HostRecord moved = host.folder().write(record.at(Stage.MOVED));
     progress.say("Skep has all services");
+    // What needs a host that moves later cannot run, however long this waits.
+    List<String> later = new ArrayList<>(arrival.absentWithData());
+    others(saved).forEach(node -> later.remove(node.hostname()));
     Optional<String> lacking =
         progress.await(
-            limit,
+            later.isEmpty() || limit.compareTo(FIND_LIMIT) < 0 ? limit : FIND_LIMIT,
             () -> {
               List<String> absent = arrival.absent(others(saved));
               if (!absent.isEmpty() || arrival.hasPausedNode()) {
@@ -231,8 +233,12 @@ final class MigrateStartCommand implements Callable<Integer> {
     options.api.print(spec, result.set("steps", steps), _ -> {});
     if (lacking.isPresent()) {
       throw new CommandFailed(
-          "still waiting for %s. See 'skep why SERVICE' and run this again, or run 'skep migrate back'"
-              .formatted(lacking.get()));
+          "still waiting for %s%s. See 'skep why SERVICE' and run this again, or run 'skep migrate back'"
+              .formatted(
+                  lacking.get(),
+                  later.isEmpty()
+                      ? ""
+                      : "; data are on " + String.join(", ", later) + ", which has not moved"));
     }
     progress.say("The swarm has moved. When you are content, run 'skep migrate finish' here.");
   }

@@ -61,11 +61,22 @@ record SkepMembership(ApiClient api, Progress progress) {
     }
   }
 
-  /** The root CA is new, so an external one cannot sign for it. */
+  /** Turns autolock on, and returns the key. */
+  String lock() {
+    Updates.spec(
+        api, "/swarm", it -> it.withObject("/EncryptionConfig").put("AutoLockManagers", true));
+    return api.get("/swarm/unlockkey").path("UnlockKey").asText();
+  }
+
+  /**
+   * The root CA is new, so an external one cannot sign for it. Autolock waits until its key can be
+   * shown, as a reboot before that would lock everybody out.
+   */
   static ObjectNode settings(SavedSwarm saved) {
     ObjectNode request = saved.settings().deepCopy();
     request.retain("Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort");
     request.withObject("/Spec/CAConfig").retain("NodeCertExpiry");
+    request.withObject("/Spec").remove("EncryptionConfig");
     request.put("Availability", ImportPlan.JOINING);
     return request.set("SkepIdentity", saved.identity());
   }
