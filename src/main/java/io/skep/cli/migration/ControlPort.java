@@ -79,6 +79,16 @@ record ControlPort(String host, int port) {
     }
   }
 
+  /** Whether the manager takes connections at another port. */
+  boolean listensAt(int other) {
+    try {
+      connect(other).close();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private Socket connect(int to) throws IOException {
     Socket socket = new Socket();
     try {

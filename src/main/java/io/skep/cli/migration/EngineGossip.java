@@ -41,6 +41,26 @@ record EngineGossip(ApiClient engine, Progress progress) {
     return List.of();
   }
 
+  /**
+   * A worker that starts its gossip before any manager does tries again only after a minute. The
+   * port may still be Skep's until the engine has opened the control port.
+   */
+  void awaitManager(List<String> managers) {
+    Optional<String> _ =
+        progress.await(
+            Duration.ofMinutes(1),
+            () ->
+                managers.stream()
+                        .map(ControlPort::at)
+                        .anyMatch(
+                            it ->
+                                it.listensAt(it.port())
+                                    && it.rootOfSkep().isEmpty()
+                                    && it.listensAt(PORT))
+                    ? List.of()
+                    : List.of("a manager to be back in Docker Swarm"));
+  }
+
   /** Whether the port is free, or becomes so within seconds. */
   boolean isPortFree() {
     return progress

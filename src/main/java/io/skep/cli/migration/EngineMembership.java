@@ -83,6 +83,9 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
       if (!isInSwarm()) {
         // An engine that meets Skep in place of a manager gives up, and deletes its directory.
         progress.require(Progress.NO_LIMIT, () -> stillInSkep(managers));
+        if (!node.isManager()) {
+          new EngineGossip(engine, progress).awaitManager(managers);
+        }
         answer = load(host, managers);
       }
       CompletableFuture<String> asked = answer;
