@@ -30,6 +30,7 @@ import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -162,6 +163,22 @@ final class DispatcherTest {
     dispatcher.tell(new DispatcherMessage.Register(NODE, Specs.description("n1", 4), agent.ref()));
     agent.expectMessageClass(Assignments.class);
     settle();
+  }
+
+  /**
+   * Stops the agent and waits until the dispatcher has noticed, which it shows by forgetting the
+   * node's clock. An actor counts as stopped before its watchers are told.
+   */
+  private void endSession() {
+    Awaitility.await().until(this::tellsItsClock);
+    agent.stop();
+    Awaitility.await().until(() -> !clocks.ahead().containsKey(NODE));
+  }
+
+  private boolean tellsItsClock() {
+    dispatcher.tell(new DispatcherMessage.Heartbeat(NODE, agent.ref(), Instant.now(), List.of()));
+    settle();
+    return clocks.ahead().containsKey(NODE);
   }
 
   private NodeStatus status() {
@@ -310,7 +327,7 @@ final class DispatcherTest {
     awaitState(NodeState.UNKNOWN);
     assertThat(status().message())
         .isEqualTo("its daemon was stopped; its tasks run on until it is back");
-    agent.stop();
+    endSession();
     unreachable = Set.of(NODE);
     answering = Set.of(NODE);
     pass(Duration.ofSeconds(50));
@@ -323,8 +340,7 @@ final class DispatcherTest {
   @Test
   void aCrashedDaemonIsNoDeadHost() {
     register();
-    agent.stop();
-    settle();
+    endSession();
     unreachable = Set.of(NODE);
     answering = Set.of(NODE);
     pass(Duration.ofSeconds(5));
