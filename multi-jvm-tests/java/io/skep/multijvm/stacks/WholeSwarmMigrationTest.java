@@ -261,6 +261,19 @@ final class WholeSwarmMigrationTest {
       joined.join().orThrow();
       assertThat(said).contains("must keep: " + swarm.skep().ok("swarm", "unlock-key", "-q"));
       assertThat(said).contains("SWMKEY-1-");
+
+      // A locked manager cannot say whether a slot has newer data on another host.
+      swarm.daemon("m1").kill9();
+      swarm.daemon("m1").restart();
+      String running = swarm.engine("m1").ok("ps", "-q");
+      Ran refused = swarm.run("m1", "back", "--yes", "--without=w1");
+      assertThat(refused.exit()).isEqualTo(1);
+      assertThat(refused.err()).contains("cannot read where the slots ran last", "--force");
+      assertThat(swarm.engine("m1").ok("ps", "-q")).isNotEmpty().isEqualTo(running);
+      killAt(
+          swarm.migrate("m1", List.of("back", "--yes", "--force", "--without=w1")),
+          "has left Skep");
+      assertThat(swarm.engine("m1").ok("ps", "-q", "--filter=name=db")).isEmpty();
     }
   }
 

@@ -38,6 +38,12 @@ final class MigrateBackCommand implements Callable<Integer> {
   Set<String> without = new TreeSet<>();
 
   @Option(
+      names = "--force",
+      description =
+          "if Skep cannot list its tasks, start slots on their hosts from before the move")
+  boolean force;
+
+  @Option(
       names = {"-y", "--yes"},
       description = "do not ask")
   boolean yes;
@@ -127,14 +133,24 @@ final class MigrateBackCommand implements Callable<Integer> {
     return plan;
   }
 
-  /** Other hosts may have left, so Skep may have no leader. */
-  private static void noteHosts(MovingHost host, SavedSwarmFile file) {
+  /**
+   * Notes where each slot ran last. Other hosts may have left, so Skep may have no leader. Until
+   * the move is complete, slots are where Docker Swarm had them.
+   */
+  private void noteHosts(MovingHost host, HostRecord record) {
+    SavedSwarmFile file = host.file(record);
     SavedSwarm saved = file.read();
     Inventory now;
     try {
       host.skep().api().allowStale(_ -> {});
       now = SwarmReader.slots(host.skep().api());
     } catch (CommandFailed e) {
+      if (record.stage() == Stage.MOVED && !force) {
+        throw new CommandFailed(
+            "cannot read where the slots ran last, so nothing was changed (add --force if no slot"
+                + " with data has changed its host since the move): "
+                + e.getMessage());
+      }
       host.progress()
           .say("warning: slots start on their hosts from before the move: " + e.getMessage());
       return;
@@ -157,7 +173,7 @@ final class MigrateBackCommand implements Callable<Integer> {
         record = record.with(new PlainContainers(host.engine()).attachments());
       }
       if (inSkep && record.movesFirst()) {
-        noteHosts(host, host.file(record));
+        noteHosts(host, record);
       }
       record = host.folder().write(record.at(Stage.RETURNING));
     }
