@@ -108,6 +108,18 @@ final class ProjectHost implements AutoCloseable {
     return listed.valueStream().map(each -> new ProjectContainer(plain.engine(), each)).toList();
   }
 
+  /** The containers whose tasks Skep has recorded as running; only then do their names resolve. */
+  List<String> runningTasks() {
+    if (!hasSkep()) {
+      return List.of();
+    }
+    return Snapshot.get(host.swarm(), "/tasks")
+        .valueStream()
+        .filter(task -> task.at("/Status/State").asText().equals("running"))
+        .map(task -> task.at("/Status/ContainerStatus/ContainerID").asText())
+        .toList();
+  }
+
   private boolean hasSkep() {
     return host instanceof SkepHost;
   }

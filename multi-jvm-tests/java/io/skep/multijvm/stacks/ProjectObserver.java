@@ -68,10 +68,14 @@ final class ProjectObserver {
 
   private List<Fact> counts(Step step) {
     List<ProjectContainer> all = host.containers();
+    List<String> tasks = host.runningTasks();
     List<Fact> facts = new ArrayList<>();
     for (Service service : project.services()) {
       List<ProjectContainer> its = of(service, all);
-      long ready = its.stream().filter(ProjectContainer::isReady).count();
+      long ready =
+          its.stream()
+              .filter(each -> each.isReady() && (!each.isTask() || tasks.contains(each.id())))
+              .count();
       String seen = ready == its.size() ? "" + ready : its.size() + ", " + ready + " ready";
       String right = "" + Project.containersOf(service);
       facts.add(new Fact(step, service.name(), "running containers", seen, right));
