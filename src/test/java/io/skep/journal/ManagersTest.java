@@ -61,6 +61,21 @@ final class ManagersTest {
     }
   }
 
+  /** As after an attempt that has timed out, although the new manager got all entries. */
+  @Test
+  void aNewManagerThatHasTheWholeLogIsAddedToAnIdleGroup() throws IOException {
+    managers.with("m1", "m2", "m3");
+    managers.writeAll("a", 1, 20);
+    managers.awaitSame();
+    managers.stop("m3");
+    Files.move(dir.resolve("m3"), dir.resolve("m4"));
+    managers.join("m4");
+    assertThat(managers.leader().managers().members()).extracting(Manager::id).contains("m4");
+    managers.writeAll("a", 21, 30);
+    managers.awaitSame();
+    assertThat(TestManagers.payloadsOf(managers.get("m4"), "a")).hasSize(30);
+  }
+
   @Test
   void whenTheLeaderEndsAnotherLeadsAndNothingAcknowledgedIsLost() throws IOException {
     managers.with("m1", "m2", "m3");

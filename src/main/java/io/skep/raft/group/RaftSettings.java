@@ -118,8 +118,9 @@ final class RaftSettings {
         properties, TimeDuration.valueOf(LONGEST_PAUSE_DAYS, TimeUnit.DAYS));
     // Also the interval at which Ratis wakes up to measure pauses.
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(500));
+    // Ratis counts a new member's silence from one longest election timeout before it is added.
     RaftServerConfigKeys.setStagingTimeout(
-        properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
+        properties, shortest.multiply(2).add(STAGING_SECONDS, TimeUnit.SECONDS));
     long timeout = config.electionTimeout().toMillis();
     // No other member of a sole one's group can be the leader, so it need not wait.
     var first = millis(sole ? 10 : Math.min(timeout, FIRST_ELECTION_MILLIS));

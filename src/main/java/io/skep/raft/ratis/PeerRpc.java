@@ -64,7 +64,7 @@ public final class PeerRpc implements RpcType {
 
     private void heard(LogAppender by, AppendEntriesReplyProto reply) {
       if (by instanceof ThriftyAppender thrifty) {
-        thrifty.heard();
+        thrifty.heard(reply);
       }
       var check = quorumCheck;
       if (check != null) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -43,11 +44,27 @@ final class ThriftyAppender extends GrpcLogAppender {
   }
 
   /** The follower has replied. */
-  void heard() {
+  void heard(AppendEntriesReplyProto reply) {
+    noteWholeLog(reply);
     long match = getFollower().getMatchIndex();
     if (match != stored) {
       storedAt = System.nanoTime();
       stored = match;
+    }
+  }
+
+  /**
+   * Ratis learns what a follower has only from replies to entries. A new member that got them all
+   * in an earlier attempt is sent none, and would not be added before the next write.
+   */
+  private void noteWholeLog(AppendEntriesReplyProto reply) {
+    var follower = getFollower();
+    long committed = reply.getFollowerCommit();
+    if (getLeaderState().isFollowerBootstrapping(follower)
+        && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+        && committed + 1 == follower.getNextIndex()
+        && committed + 1 == getRaftLog().getNextIndex()) {
+      follower.updateMatchIndex(committed);
     }
   }
 
