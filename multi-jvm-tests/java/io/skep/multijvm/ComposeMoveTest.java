@@ -45,7 +45,7 @@ final class ComposeMoveTest {
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("move", 3);
+    swarm = HostSwarm.start("move", 3, HostSwarm.STEADY_LEADER);
     swarm.docker(0).ok("node", "promote", "move1", "move2");
     for (int host = 0; host < 3; host++) {
       String id = swarm.host(host).docker().ok("create", "busybox", "true").strip();

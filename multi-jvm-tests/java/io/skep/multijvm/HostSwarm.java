@@ -15,6 +15,13 @@ import java.util.stream.IntStream;
 /** A swarm of one manager and some workers, each on a host of its own with an engine. */
 record HostSwarm(Lan lan, List<EngineHost> hosts, List<SkepDaemon> daemons)
     implements AutoCloseable {
+  /**
+   * Keeps the leader until a test kills it, although a busy machine stalls it for seconds. A split
+   * vote then takes longer too, so requests wait longer.
+   */
+  static final String STEADY_LEADER =
+      "skep.raft-journal.election-timeout = 5s\nskep.leader-wait = 30s";
+
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** Starts the hosts; the first one is the manager. */

@@ -47,7 +47,7 @@ final class NodeDrainTest {
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("leave", 3, "skep.nodes.restart-grace = 10m");
+    swarm = HostSwarm.start("leave", 3, "skep.nodes.restart-grace = 10m", HostSwarm.STEADY_LEADER);
     swarm.docker(0).ok("node", "promote", "leave1", "leave2");
     soon()
         .until(
