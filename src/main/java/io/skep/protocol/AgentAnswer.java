@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.Immutable;
 import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.VolumeSurvey;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.Found.class, name = "inventory"),
   @JsonSubTypes.Type(value = AgentAnswer.Done.class, name = "done"),
   @JsonSubTypes.Type(value = AgentAnswer.ContainerChanged.class, name = "container"),
+  @JsonSubTypes.Type(value = AgentAnswer.Surveyed.class, name = "volume-survey"),
+  @JsonSubTypes.Type(value = AgentAnswer.VolumesChanged.class, name = "volumes-changed"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -40,6 +43,8 @@ public sealed interface AgentAnswer
         AgentAnswer.Found,
         AgentAnswer.Done,
         AgentAnswer.ContainerChanged,
+        AgentAnswer.Surveyed,
+        AgentAnswer.VolumesChanged,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
@@ -61,6 +66,23 @@ public sealed interface AgentAnswer
    * @param error empty if it has succeeded
    */
   record ContainerChanged(String error) implements AgentAnswer {}
+
+  /** What the node has of the local volumes that were asked for. */
+  record Surveyed(VolumeSurvey survey) implements AgentAnswer {}
+
+  /**
+   * What has come of an order to adopt, set aside or discard the volumes of a move. If it is worth
+   * asking again, the answer is {@link Unable} instead.
+   *
+   * @param error empty if it has succeeded
+   * @param setAside the names under which earlier data are kept, by the volume's real name
+   */
+  record VolumesChanged(String error, Map<String, String> setAside) implements AgentAnswer {
+    /** Copies the map. */
+    public VolumesChanged {
+      setAside = Immutable.sortedOrEmpty(setAside);
+    }
+  }
 
   /** What a failed task has written last. */
   record Output(TaskOutput output) implements AgentAnswer {}

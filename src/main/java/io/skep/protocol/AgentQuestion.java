@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.ReadInventory.class, name = "read-inventory"),
   @JsonSubTypes.Type(value = AgentQuestion.FinishMigration.class, name = "finish-migration"),
   @JsonSubTypes.Type(value = AgentQuestion.ChangeContainer.class, name = "change-container"),
+  @JsonSubTypes.Type(value = AgentQuestion.SurveyVolumes.class, name = "survey-volumes"),
+  @JsonSubTypes.Type(value = AgentQuestion.AdoptVolumes.class, name = "adopt-volumes"),
+  @JsonSubTypes.Type(value = AgentQuestion.SetVolumesAside.class, name = "set-volumes-aside"),
+  @JsonSubTypes.Type(value = AgentQuestion.DiscardVolumes.class, name = "discard-volumes"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -47,6 +51,54 @@ public sealed interface AgentQuestion {
       String restart,
       boolean awaitsHealth)
       implements AgentQuestion {}
+
+  /** What a node does with its local volumes for a move. Only asked in a swarm of format 4. */
+  sealed interface AboutMove extends AgentQuestion {}
+
+  /**
+   * What is in these local volumes, who mounts them, and how much room is there?
+   *
+   * @param sizes whether to count bytes and files, which takes as long as {@code du}
+   */
+  record SurveyVolumes(List<String> volumes, boolean sizes) implements AboutMove {
+    /** Copies the list. */
+    public SurveyVolumes {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
+  /**
+   * Give the copies that the last pass of a move has staged their real names. What the node has
+   * under those names is set aside.
+   *
+   * @param version the index of the event behind the order
+   */
+  record AdoptVolumes(String move, long version, List<String> volumes) implements AboutMove {
+    /** Copies the list. */
+    public AdoptVolumes {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
+  /**
+   * Keep the data of volumes that have moved away under other names.
+   *
+   * @param version the index of the event behind the order; data that a later event has brought
+   *     here stay in place
+   */
+  record SetVolumesAside(String move, long version, List<String> volumes) implements AboutMove {
+    /** Copies the list. */
+    public SetVolumesAside {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
+  /**
+   * Delete what an abandoned move has staged, and take no more passes of it.
+   *
+   * @param version the index of the event behind the order
+   */
+  record DiscardVolumes(String move, long version) implements AboutMove {}
 
   /** Which of these things does the host have? Nodes before format 4 are not asked. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}

@@ -9,6 +9,7 @@ import io.skep.model.inventory.BoundPort;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -86,6 +87,27 @@ final class FrameCodecTest {
         new Frame.Answer(9, new AgentAnswer.Done()),
         new Frame.Ask(9, new AgentQuestion.ChangeContainer("c1", 7, true, false, "no", false)),
         new Frame.Answer(9, new AgentAnswer.ContainerChanged("")),
+        new Frame.Ask(9, new AgentQuestion.SurveyVolumes(List.of("db"), true)),
+        new Frame.Answer(
+            9,
+            new AgentAnswer.Surveyed(
+                new VolumeSurvey(
+                    List.of(
+                        new VolumeSurvey.Volume(
+                            "db",
+                            true,
+                            false,
+                            8192,
+                            2,
+                            "",
+                            List.of(new VolumeSurvey.User("db.1.t1", "t1", true, true)))),
+                    900,
+                    80,
+                    ""))),
+        new Frame.Ask(9, new AgentQuestion.AdoptVolumes("m1", 7, List.of("db"))),
+        new Frame.Ask(9, new AgentQuestion.SetVolumesAside("m1", 7, List.of("db"))),
+        new Frame.Ask(9, new AgentQuestion.DiscardVolumes("m1", 7)),
+        new Frame.Answer(9, new AgentAnswer.VolumesChanged("", Map.of("db", "db.moved-m1"))),
         new Frame.Ask(9, new AgentQuestion.ReadInventory(InventoryQuery.ofVolumes(List.of("db")))),
         new Frame.Answer(
             9,
