@@ -1,0 +1,111 @@
+package io.skep.agent.crypto;
+
+import static io.skep.agent.crypto.Libcrypto.check;
+
+import io.skep.agent.crypto.Libcrypto.Evp;
+import java.lang.foreign.MemorySegment;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Computes SHA-256 of one input after the other. For one thread. */
+public sealed interface Sha256 extends AutoCloseable {
+  /** The length of a hash, in bytes. */
+  int LENGTH = 32;
+
+  /** Returns the fastest one that this host has. */
+  static Sha256 create() {
+    return Libcrypto.isPresent() ? new Native() : new OfJdk();
+  }
+
+  /** Adds bytes to the input. */
+  void update(byte[] bytes, int offset, int length);
+
+  /** Returns the hash of the input, and begins a new one. */
+  byte[] digest();
+
+  @Override
+  void close();
+
+  /** That of the JDK. */
+  final class OfJdk implements Sha256 {
+    private final MessageDigest digest;
+
+    OfJdk() {
+      try {
+        digest = MessageDigest.getInstance("SHA-256");
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    @Override
+    public void update(byte[] bytes, int offset, int length) {
+      digest.update(bytes, offset, length);
+    }
+
+    @Override
+    public byte[] digest() {
+      return digest.digest();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /** That of OpenSSL. */
+  final class Native implements Sha256 {
+    private MemorySegment context;
+
+    Native() {
+      try {
+        context = (MemorySegment) Evp.DIGEST_NEW.invokeExact();
+        MemorySegment type = (MemorySegment) Evp.SHA_256.invokeExact();
+        check((int) Evp.DIGEST_INIT.invokeExact(open(), type, MemorySegment.NULL));
+      } catch (Throwable e) {
+        throw Libcrypto.unchecked(e);
+      }
+    }
+
+    private MemorySegment open() {
+      check(context.address() == 0 ? 0 : 1);
+      return context;
+    }
+
+    @Override
+    public void update(byte[] bytes, int offset, int length) {
+      try {
+        for (int done = 0; done < length; done += Libcrypto.LARGEST) {
+          int part = Math.min(length - done, Libcrypto.LARGEST);
+          MemorySegment input = Libcrypto.slice(bytes, offset + done, part);
+          check((int) Evp.DIGEST_UPDATE.invokeExact(open(), input, (long) part));
+        }
+      } catch (Throwable e) {
+        throw Libcrypto.unchecked(e);
+      }
+    }
+
+    @Override
+    public byte[] digest() {
+      byte[] hash = new byte[LENGTH];
+      MemorySegment none = MemorySegment.NULL;
+      try {
+        check((int) Evp.DIGEST_FINAL.invokeExact(open(), MemorySegment.ofArray(hash), none));
+        check((int) Evp.DIGEST_INIT.invokeExact(open(), none, none));
+      } catch (Throwable e) {
+        throw Libcrypto.unchecked(e);
+      }
+      return hash;
+    }
+
+    @Override
+    public void close() {
+      MemorySegment freed = context;
+      context = MemorySegment.NULL;
+      try {
+        Evp.DIGEST_FREE.invokeExact(freed);
+      } catch (Throwable e) {
+        throw Libcrypto.unchecked(e);
+      }
+    }
+  }
+}
