@@ -4,6 +4,7 @@ import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
@@ -97,6 +98,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       UsageSampler usage,
       NodeVolumes volumes,
+      NodeTransfers transfers,
       HostCheck hostCheck,
       Path migration,
       ActorRef<EngineMonitor.Command> monitor) {
@@ -115,7 +117,16 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.tasks = new TaskControllers(context, steps, monitor);
     this.questions =
         new LeaderQuestions(
-            node, context.getSelf(), calls, tasks, steps, volumes, usage, networks, migration);
+            node,
+            context.getSelf(),
+            calls,
+            tasks,
+            steps,
+            volumes,
+            transfers,
+            usage,
+            networks,
+            migration);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
@@ -137,6 +148,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       @Nullable ApiSockets api,
       UsageSampler usage,
       NodeVolumes volumes,
+      NodeTransfers transfers,
       HostCheck hostCheck,
       Path folder,
       Path migration,
@@ -157,7 +169,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           Agent agent =
               new Agent(
                   context, node, settings, calls, clock, steps, store, networks, usage, volumes,
-                  hostCheck, migration, monitor);
+                  transfers, hostCheck, migration, monitor);
           return StoreLoading.then(steps.load(), agent::start, calls::close);
         });
   }
@@ -225,6 +237,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> closed() {
+    questions.transfers().close();
     calls.close();
     return Behaviors.same();
   }

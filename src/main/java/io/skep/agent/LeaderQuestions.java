@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.files.Directories;
@@ -28,6 +29,7 @@ record LeaderQuestions(
     TaskControllers tasks,
     TaskSteps steps,
     NodeVolumes volumes,
+    NodeTransfers transfers,
     UsageSampler usage,
     ContainerNetworks networks,
     Path migration) {
@@ -43,6 +45,8 @@ record LeaderQuestions(
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case AgentQuestion.ChangeContainer order -> steps.change(order);
+          case AgentQuestion.Transfer order -> transfers.answer(order);
+          case AgentQuestion.CancelTransfer order -> calls.free(() -> transfers.cancel(order));
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };
     var _ =

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.ContainerChanged.class, name = "container"),
   @JsonSubTypes.Type(value = AgentAnswer.Surveyed.class, name = "volume-survey"),
   @JsonSubTypes.Type(value = AgentAnswer.VolumesChanged.class, name = "volumes-changed"),
+  @JsonSubTypes.Type(value = AgentAnswer.Transferred.class, name = "transferred"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -45,6 +46,7 @@ public sealed interface AgentAnswer
         AgentAnswer.ContainerChanged,
         AgentAnswer.Surveyed,
         AgentAnswer.VolumesChanged,
+        AgentAnswer.Transferred,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
@@ -83,6 +85,17 @@ public sealed interface AgentAnswer
       setAside = Immutable.sortedOrEmpty(setAside);
     }
   }
+
+  /**
+   * How far this node's end of a transfer is.
+   *
+   * @param done bytes of the cargo, out of {@code total}
+   * @param sent bytes that this node has written to the other
+   * @param error empty unless it has ended, and failed
+   * @param passing whether the error says nothing about the cargo or the node's disk
+   */
+  record Transferred(long done, long total, long sent, boolean ended, String error, boolean passing)
+      implements AgentAnswer {}
 
   /** What a failed task has written last. */
   record Output(TaskOutput output) implements AgentAnswer {}

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.AdoptVolumes.class, name = "adopt-volumes"),
   @JsonSubTypes.Type(value = AgentQuestion.SetVolumesAside.class, name = "set-volumes-aside"),
   @JsonSubTypes.Type(value = AgentQuestion.DiscardVolumes.class, name = "discard-volumes"),
+  @JsonSubTypes.Type(value = AgentQuestion.Transfer.class, name = "transfer"),
+  @JsonSubTypes.Type(value = AgentQuestion.CancelTransfer.class, name = "cancel-transfer"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -99,6 +101,15 @@ public sealed interface AgentQuestion {
    * @param version the index of the event behind the order
    */
   record DiscardVolumes(String move, long version) implements AboutMove {}
+
+  /**
+   * Take part in a transfer, or go on with it, and say how far it is. Only asked in a swarm of
+   * format 4.
+   */
+  record Transfer(Ticket ticket, boolean sends, Cargo cargo) implements AgentQuestion {}
+
+  /** End the transfer whose ticket has this id. */
+  record CancelTransfer(String id) implements AgentQuestion {}
 
   /** Which of these things does the host have? Nodes before format 4 are not asked. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}

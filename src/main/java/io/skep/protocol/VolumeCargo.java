@@ -10,9 +10,15 @@ import java.util.List;
  * @param last whether the copy must be exact and on the disk afterwards. Such a pass fails if a
  *     container that can write to one of the volumes runs on the sender.
  */
-public record VolumeCargo(String move, long version, List<String> volumes, boolean last) {
+public record VolumeCargo(String move, long version, List<String> volumes, boolean last)
+    implements Cargo {
   /** Copies the list. */
   public VolumeCargo {
     volumes = List.copyOf(volumes);
+  }
+
+  @Override
+  public String place() {
+    return "move " + move;
   }
 }

@@ -6,6 +6,7 @@ import io.skep.protocol.SessionActor;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -110,6 +111,18 @@ final class ChannelCalls {
           }
         });
     return opened;
+  }
+
+  /** Makes a request on a channel of its own, and returns the connection below TLS. Blocks. */
+  Socket takeOver(InetSocketAddress to, String path) throws IOException {
+    ControlSocket socket = channels.open(to, settings.requestTimeout());
+    try {
+      ask(socket, path);
+      return socket.tcp();
+    } catch (IOException | RuntimeException e) {
+      socket.close();
+      throw e;
+    }
   }
 
   private static void ask(ControlSocket socket, String path) throws IOException {

@@ -6,7 +6,10 @@ import io.skep.model.Failures;
 import io.skep.model.input.AddressText;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
+import io.skep.protocol.Ticket;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -202,6 +205,16 @@ public final class ControlClient {
                         answer.isValid()
                             ? CompletableFuture.completedFuture(Done.getInstance())
                             : ControlManagerCalls.refused(answer.response())));
+  }
+
+  /**
+   * Returns a connection to the other node that calls the {@link Relay} with this ticket. Blocks.
+   */
+  public Socket relay(Ticket ticket) throws IOException {
+    if (channels == null) {
+      throw new Channels.Unsupported();
+    }
+    return channels.takeOver(address(ticket.relay()), Relay.PATH + ticket.id());
   }
 
   private <T> CompletionStage<T> either(

@@ -2,11 +2,15 @@ package io.skep.transport;
 
 import io.skep.access.Denial;
 import io.skep.ca.Identity;
+import io.skep.protocol.FrameChannel;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -113,7 +117,26 @@ public final class ControlRequest {
     if (!connection.socket().isChannel()) {
       return upgrade(FrameStream.of(actor));
     }
-    connection.continueAs(actor);
+    connection.continueAs(
+        socket -> {
+          socket.limitReads(Duration.ZERO); // The session's actor has a limit of its own.
+          FrameChannel.run(socket, actor);
+        });
+    return HttpResponse.create();
+  }
+
+  /**
+   * Hands over the connection below TLS, after the response. It is closed when the user returns.
+   */
+  HttpResponse handOver(Consumer<Socket> user) {
+    if (!connection.socket().isChannel()) {
+      return ControlJson.refusal(400, "expected a channel");
+    }
+    connection.continueAs(
+        socket -> {
+          socket.limitReads(Relay.SILENCE);
+          user.accept(socket.tcp());
+        });
     return HttpResponse.create();
   }
 

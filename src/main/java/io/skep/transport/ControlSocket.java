@@ -107,6 +107,11 @@ final class ControlSocket implements MessageChannel {
     return tcp.getInetAddress().getHostAddress();
   }
 
+  /** TLS reads no further than its record, so both ends can go on without it after a response. */
+  Socket tcp() {
+    return tcp;
+  }
+
   SSLSocket tls() {
     return tls;
   }

@@ -1,7 +1,7 @@
 package io.skep.transport;
 
 import io.skep.model.NodeId;
-import io.skep.protocol.SessionActor;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +15,7 @@ final class PeerConnection {
   private final AtomicReference<@Nullable NodeId> node = new AtomicReference<>();
   private final Open open;
   private final ControlSocket socket;
-  private volatile @Nullable SessionActor<?> session;
+  private volatile @Nullable Sequel sequel;
 
   PeerConnection(Open open, ControlSocket socket) {
     this.open = open;
@@ -72,13 +72,20 @@ final class PeerConnection {
     }
   }
 
-  /** Turns this channel into a session, after the response to the present request. */
-  void continueAs(SessionActor<?> actor) {
-    session = actor;
+  /** What a channel carries after its last request. */
+  @FunctionalInterface
+  interface Sequel {
+    /** Returns when the connection may be closed. */
+    void run(ControlSocket socket) throws IOException;
   }
 
-  Optional<SessionActor<?>> session() {
-    return Optional.ofNullable(session);
+  /** Gives this channel another use, after the response to the present request. */
+  void continueAs(Sequel next) {
+    sequel = next;
+  }
+
+  Optional<Sequel> sequel() {
+    return Optional.ofNullable(sequel);
   }
 
   /** Called when the connection has ended. */

@@ -1,27 +1,24 @@
 package io.skep.transport;
 
-import io.skep.protocol.FrameChannel;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** Answers the requests of a channel in turn. One of them may turn it into a session. */
+/** Answers the requests of a channel in turn. One of them may give it another use. */
 record ServedChannel(
     ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {
 
   /** Returns or throws when the connection has ended. */
   void serve(ControlSocket socket, PeerConnection connection) throws IOException {
-    while (connection.session().isEmpty()) {
+    while (connection.sequel().isEmpty()) {
       HttpRequest request = CallCodec.request(socket.read(CallCodec.LARGEST_REQUEST));
       HttpResponse response = handler.answer(request, connection).toCompletableFuture().join();
       socket.write(List.of(CallCodec.encode(response, whole(response.entity()))));
     }
-    socket.limitReads(Duration.ZERO); // The session's actor has a limit of its own.
-    FrameChannel.run(socket, connection.session().orElseThrow());
+    connection.sequel().orElseThrow().run(socket);
   }
 
   private HttpEntity.Strict whole(HttpEntity body) {

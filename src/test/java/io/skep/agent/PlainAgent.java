@@ -2,6 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
+import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
@@ -31,6 +32,7 @@ public final class PlainAgent {
         null,
         new UsageSampler(UsageSettings.OFF, engine::usage, clock),
         new NodeVolumes(VolumeDrivers.NONE, engine, clock),
+        NodeTransfers.none(),
         List::of,
         folder,
         folder.resolve("migration"),

@@ -4,6 +4,7 @@ import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.network.NodeNetworks;
+import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
@@ -124,6 +125,7 @@ final class SwarmLeave {
                       UsageSettings.OFF, around.options().containers()::usage, around.clock()),
                   new NodeVolumes(
                       VolumeDrivers.NONE, around.options().containers(), around.clock()),
+                  NodeTransfers.none(),
                   List::of,
                   around.folder().resolve("agent"),
                   around.migration(),

@@ -6,6 +6,8 @@ import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.network.NodeNetworks;
+import io.skep.agent.transfer.Carrier;
+import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
@@ -82,6 +84,9 @@ public final class SwarmNode implements AutoCloseable {
       Credentials credentials = nodeKeys.credentials();
       this.certified = new CertifiedEngine(engine, credentials, state, networks, daemon.images());
       this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
+      ControlClient client =
+          ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
+      List<Carrier<?>> carriers = List.of();
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(
@@ -92,6 +97,7 @@ public final class SwarmNode implements AutoCloseable {
                   daemon.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
                   volumes,
+                  new NodeTransfers(client::relay, carriers),
                   hostCheck,
                   daemon.folder().resolve("agent"),
                   daemon.migration(),
@@ -108,7 +114,7 @@ public final class SwarmNode implements AutoCloseable {
               daemon.clock(),
               agent,
               founded.minimalCompletionStage(),
-              ControlClient.of(node.actors(), credentials, peer -> true, settings.control()),
+              client,
               daemon.api());
       this.roles = new RoleChange(context, stateFile, this::manager);
       this.attachments =
