@@ -25,15 +25,24 @@ public final class PemContext {
    * @throws PkiException if a text cannot be used
    */
   public static SSLContext of(String roots, String chain, String key) {
-    return of(roots, chain, key, false);
+    return of(chain, key, () -> managers(roots, false));
   }
 
   /** The same for a server that checks itself whether the certificate of a client has expired. */
   public static SSLContext forServer(String roots, String chain, String key) {
-    return of(roots, chain, key, true);
+    return of(chain, key, () -> managers(roots, true));
   }
 
-  private static SSLContext of(String roots, String chain, String key, boolean tolerant) {
+  /** The same for a client whose user has turned the verification of the server off. */
+  public static SSLContext trustingAll(String chain, String key) {
+    return of(chain, key, () -> new TrustManager[] {new AnyServer()});
+  }
+
+  private interface Trust {
+    TrustManager[] managers() throws GeneralSecurityException, IOException;
+  }
+
+  private static SSLContext of(String chain, String key, Trust trust) {
     try {
       KeyStore own = HostTrust.store(List.of());
       if (!chain.isEmpty()) {
@@ -47,10 +56,7 @@ public final class PemContext {
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, new char[0]);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          keys.getKeyManagers(),
-          roots.isEmpty() ? new TrustManager[] {HostTrust.shared()} : managers(roots, tolerant),
-          null);
+      context.init(keys.getKeyManagers(), trust.managers(), null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new PkiException("TLS: " + e.getMessage(), e);
@@ -59,6 +65,9 @@ public final class PemContext {
 
   private static TrustManager[] managers(String roots, boolean tolerant)
       throws GeneralSecurityException, IOException {
+    if (roots.isEmpty()) {
+      return new TrustManager[] {HostTrust.shared()};
+    }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(HostTrust.store(Pem.certificates(roots)));

@@ -49,8 +49,7 @@ final class ApiCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-            ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.send(method(), path, data);
         Reader body = new InputStreamReader(response.getBody(), StandardCharsets.UTF_8)) {
       // In JSON an escape means the same. Anything else, such as logs, is left as it is for a pipe.

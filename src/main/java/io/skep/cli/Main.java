@@ -44,8 +44,11 @@ import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -128,12 +131,24 @@ public final class Main {
       description = "show this command's version")
   boolean version;
 
+  @Option(
+      names = {"-H", "--host"},
+      paramLabel = "URI",
+      description = "the daemon's address: unix://, tcp:// or ssh://")
+  @Nullable String host;
+
+  @Option(
+      names = {"-c", "--context"},
+      paramLabel = "NAME",
+      description = "the Docker context with that address")
+  @Nullable String context;
+
   private Main() {}
 
   /** Runs one command and ends with its exit code. */
   public static void main(String[] arguments) {
     // In the command of a run, @file is meant for that command.
-    boolean isRun = arguments.length > 0 && arguments[0].equals("run");
+    boolean isRun = subcommand(arguments).equals("run");
     int exit =
         commandLine()
             .setExpandAtFiles(!isRun)
@@ -141,9 +156,27 @@ public final class Main {
     System.exit(exit);
   }
 
+  private static String subcommand(String[] arguments) {
+    int next = 0;
+    while (next < arguments.length && arguments[next].startsWith("-")) {
+      next += arguments[next].matches("-H|--host|-c|--context") ? 2 : 1;
+    }
+    return next < arguments.length ? arguments[next] : "";
+  }
+
+  /** As with docker, the options that choose the daemon may stand before the subcommand. */
+  private @Nullable String inherited(ArgSpec argument) {
+    return switch (argument instanceof OptionSpec option ? option.longestName() : "") {
+      case "--host" -> host;
+      case "--context" -> context;
+      default -> null;
+    };
+  }
+
   /** Returns all commands that are clients of the API. */
   public static CommandLine commandLine() {
-    CommandLine skep = new CommandLine(new Main());
+    Main main = new Main();
+    CommandLine skep = new CommandLine(main).setDefaultValueProvider(main::inherited);
     // What follows the moment belongs to another command.
     Objects.requireNonNull(skep.getSubcommands().get("at")).setStopAtPositional(true);
     return skep.setUsageHelpLongOptionsMaxWidth(30)

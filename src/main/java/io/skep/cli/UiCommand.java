@@ -3,6 +3,12 @@ package io.skep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Endpoint;
+import io.skep.cli.ssh.SshTunnel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,10 +18,14 @@ import picocli.CommandLine.Spec;
 /** {@code skep ui}. */
 @Command(
     name = "ui",
-    description =
-        "Print a sign-in link to the dashboard on this host's loopback address. The"
-            + " link works once, within five minutes.")
+    description = {
+      "Print a sign-in link to the dashboard, which works once, within five minutes.",
+      "Over SSH, the command forwards a port of this host until you end it."
+    })
 final class UiCommand implements Runnable {
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final int LAST_PORT = 65_535;
+
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -24,16 +34,52 @@ final class UiCommand implements Runnable {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "the port to listen on, such as one forwarded by ssh -L; it stays open until the"
-              + " daemon stops (default: any free port)")
+          "the loopback port to listen on; on a manager, it stays open until the daemon stops"
+              + " (default: any free port)")
   int port;
 
   @Override
   public void run() {
-    try (ApiClient api = options.connect()) {
-      JsonNode link =
-          api.post("/skep/v1/ui/links", ApiClient.JSON.createObjectNode().put("port", port));
-      options.print(spec, link, out -> out.println(link.path("url").asText()));
+    Endpoint daemon = options.endpoint();
+    SshTunnel tunnel = daemon.tunnel().orElse(null);
+    if (tunnel != null) {
+      forward(tunnel);
+    } else if (daemon.isTls() && port == 0 && !daemon.isOnThisHost()) {
+      print("https://" + daemon.uri().getRawAuthority(), link(0));
+    } else {
+      URI link = link(port);
+      print("http://" + link.getRawAuthority(), link);
     }
+  }
+
+  /** The browser reaches the dashboard's port and not the daemon's socket, which needs no token. */
+  private void forward(SshTunnel tunnel) {
+    if (port < 0 || port > LAST_PORT) {
+      throw new CommandFailed("port: " + port + " (expected: 1 to 65535, or 0 for any)");
+    }
+    URI link = link(0);
+    try {
+      int local = tunnel.forward(new InetSocketAddress(LOOPBACK, port), link.getRawAuthority());
+      print("http://" + LOOPBACK + ":" + local, link);
+    } catch (IOException e) {
+      throw new CommandFailed("cannot forward the dashboard's port: " + e.getMessage());
+    }
+    spec.commandLine().getErr().println("The dashboard is open until you press Control-C.");
+    if (tunnel.awaitLoss()) {
+      String words = tunnel.lastWords().map(": "::concat).orElse("");
+      throw new CommandFailed("lost the connection to " + options.endpoint() + words);
+    }
+  }
+
+  private URI link(int remotePort) {
+    try (ApiClient api = options.connect()) {
+      JsonNode asked = ApiClient.JSON.createObjectNode().put("port", remotePort);
+      return URI.create(api.post("/skep/v1/ui/links", asked).path("url").asText());
+    }
+  }
+
+  private void print(String origin, URI link) {
+    String url = origin + link.getRawPath() + "#" + link.getRawFragment();
+    options.print(spec, ApiClient.JSON.createObjectNode().put("url", url), out -> out.println(url));
   }
 }

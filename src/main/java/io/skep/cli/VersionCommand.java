@@ -27,8 +27,7 @@ final class VersionCommand implements Callable<Integer> {
       out.println("Client: skep " + Release.CURRENT.version());
       out.flush();
     }
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode server = apiClient.get("/version");
       if (apiClientOptions.json) {
         ObjectNode both =

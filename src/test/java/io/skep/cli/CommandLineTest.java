@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.skep.cli.audit.AtCommand;
 import io.skep.cli.audit.TimelineCommand;
 import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.DockerConfig;
+import io.skep.cli.client.PastMoment;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -328,7 +329,7 @@ final class CommandLineTest {
     Files.writeString(users.resolve("config.json"), "{\"HttpHeaders\":{\"A\":\"b\"},\"auths\":{}}");
     Files.createDirectory(users.resolve("cli-plugins"));
     Path copy = Files.createDirectory(folder.resolve("copy"));
-    AtCommand.configure(copy, users, "7");
+    new DockerConfig(users).copyTo(copy, Map.of(PastMoment.HEADER, "7"));
     assertThat(copy.resolve("config.json"))
         .hasContent("{\"HttpHeaders\":{\"A\":\"b\",\"X-Skep-As-Of\":\"7\"},\"auths\":{}}");
     assertThat(copy.resolve("cli-plugins")).isSymbolicLink();

@@ -38,7 +38,7 @@ public final class ContextCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    URI host = options.uri(System.getenv());
+    URI host = options.onThisHost().uri();
     if (!"unix".equals(host.getScheme())) {
       throw new CommandFailed(
           "host: " + host + " (expected: unix:///PATH; for others, see 'docker context create')");

@@ -49,8 +49,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
       path.append(UrlText.encode(PastMoment.from(from, clock)));
       LogCommand.append(path, "to", to == null ? null : PastMoment.of(to, clock));

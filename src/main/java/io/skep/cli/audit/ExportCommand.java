@@ -130,8 +130,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private Verified save(Path part) throws IOException {
-    try (ApiClient apiClient =
-            ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open("/skep/v1/export");
         OutputStream out = Files.newOutputStream(part);
         InputStream in = new Copying(response.getBody(), out);

@@ -36,8 +36,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       apiClient.noteNamesakes(name, spec.commandLine().getErr());
       String path = "/skep/v1/history/" + UrlText.encode(kind) + "/" + UrlText.encode(name);
       PrintWriter out = spec.commandLine().getOut();

@@ -108,8 +108,7 @@ public final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Instant lastHeard = clock.instant();
-    try (ApiClient apiClient =
-        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.stream()) {
       request = request == null ? null : parts(apiClient, request);
       do {
         try {

@@ -45,8 +45,7 @@ public final class OutputCommand implements Callable<Integer> {
     if (id.isEmpty()) {
       throw new CommandFailed("ID is empty (expected: a service or a task)");
     }
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       PrintWriter out = spec.commandLine().getOut();
       JsonNode answer =
           remove

@@ -24,8 +24,7 @@ public final class RetentionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode horizon = apiClient.get("/skep/v1/retention");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {

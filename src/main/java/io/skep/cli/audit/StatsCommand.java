@@ -67,8 +67,7 @@ public final class StatsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     // Without a limit for the answer, as reading years of events takes longer than other requests.
-    try (ApiClient apiClient =
-        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.stream()) {
       JsonNode answer = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
       String horizon = answer.path("horizon").asText();

@@ -83,8 +83,7 @@ public final class TimelineCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (ApiClient apiClient =
-        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.stream()) {
       When.Time moment =
           at == null ? When.Time.exactly(lastFailure(apiClient)) : time(apiClient, at);
       List<JsonNode> events = new ArrayList<>();

@@ -69,8 +69,7 @@ public final class UndoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       int exit = requests.isEmpty() && stacks.isEmpty() ? list(apiClient) : undo(apiClient, out);
       out.flush();
       return exit;

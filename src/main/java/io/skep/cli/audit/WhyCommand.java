@@ -58,8 +58,7 @@ public final class WhyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       apiClient.noteNamesakes(id, spec.commandLine().getErr());
       JsonNode chain = chain(apiClient);
       PrintWriter out = spec.commandLine().getOut();

@@ -92,7 +92,7 @@ public final class BackupCommand implements Callable<Integer> {
       recipients.add(pair.getPublic().toString());
       result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
     }
-    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv());
+    try (ApiClient api = options.stream();
         Response response =
             api.send(
                 Request.Method.POST,

@@ -10,10 +10,7 @@ import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import com.github.dockerjava.transport.SSLConfig;
-import io.skep.ca.PemContext;
-import io.skep.ca.PkiException;
-import io.skep.files.TextFile;
+import io.skep.cli.ssh.SshTunnel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -26,7 +23,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,65 +39,40 @@ public final class ApiClient implements AutoCloseable {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
-  private final URI host;
+  /** An SSH server allows ten sessions in a connection unless it is set up otherwise. */
+  private static final int MOST_SESSIONS = 6;
+
+  private final Endpoint host;
   private final DockerHttpClient client;
-  private final Map<String, String> environment;
   private boolean isEngine;
   private @Nullable Consumer<String> onStale;
   private Consumer<String> onEarlier = ids -> {};
 
-  private ApiClient(URI host, DockerHttpClient client, Map<String, String> environment) {
+  private ApiClient(Endpoint host, Duration silence) {
     this.host = host;
-    this.client = client;
-    this.environment = environment;
-  }
-
-  /**
-   * Creates a client for complete responses.
-   *
-   * @param environment names the folder with the client's TLS certificates, as for {@code docker}
-   */
-  public static ApiClient at(URI host, Map<String, String> environment) {
-    return open(host, environment, ANSWER_LIMIT);
-  }
-
-  /** Creates a client for streaming responses, without a timeout on reads. */
-  public static ApiClient streaming(URI host, Map<String, String> environment) {
-    return open(host, environment, Duration.ZERO);
-  }
-
-  private static ApiClient open(URI host, Map<String, String> environment, Duration silence) {
-    ApacheDockerHttpClient client =
+    this.client =
         new ApacheDockerHttpClient.Builder()
-            .dockerHost(host)
-            .sslConfig("tcp".equals(host.getScheme()) ? certificates(environment) : null)
+            .dockerHost(host.uri())
+            .sslConfig(host.certificates())
+            .maxConnections(host.tunnel().isPresent() ? MOST_SESSIONS : Integer.MAX_VALUE)
             .connectionTimeout(CONNECT_LIMIT)
             .responseTimeout(silence)
             .build();
-    return new ApiClient(host, client, environment);
   }
 
-  private static @Nullable SSLConfig certificates(Map<String, String> environment) {
-    String verify = environment.getOrDefault("DOCKER_TLS_VERIFY", "");
-    if (verify.isEmpty()) {
-      return null;
-    }
-    Path folder =
-        Path.of(
-            environment.getOrDefault(
-                "DOCKER_CERT_PATH", System.getProperty("user.home") + "/.docker"));
-    try {
-      SSLContext context =
-          PemContext.of(pem(folder, "ca"), pem(folder, "cert"), pem(folder, "key"));
-      return () -> context;
-    } catch (IOException | PkiException e) {
-      throw new CommandFailed("DOCKER_CERT_PATH: " + folder + ": " + e.getMessage());
-    }
+  /** Creates a client for complete responses. */
+  public static ApiClient at(Endpoint host) {
+    return new ApiClient(host, ANSWER_LIMIT);
   }
 
-  private static String pem(Path folder, String name) throws IOException {
-    Path file = folder.resolve(name + ".pem");
-    return Files.exists(file) ? TextFile.readAscii(file) : "";
+  /** The same for an address, with the certificates and the token that these variables name. */
+  public static ApiClient at(URI host, Map<String, String> environment) {
+    return at(Endpoint.at(host.toString(), environment));
+  }
+
+  /** Creates a client for streaming responses, without a timeout on reads. */
+  static ApiClient streaming(Endpoint host) {
+    return new ApiClient(host, Duration.ZERO);
   }
 
   /** Has the messages of this client speak of a Docker Engine, and returns it. */
@@ -259,11 +230,9 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private Response execute(Request.Builder request) {
-    String token = TextFile.trimmed(environment.getOrDefault("SKEP_TOKEN", ""));
-    if (!token.isEmpty()) {
-      request.putHeader("Authorization", "Bearer " + token);
-    }
-    String moment = environment.getOrDefault(PastMoment.VARIABLE, "");
+    host.open();
+    host.authorization().ifPresent(value -> request.putHeader("Authorization", value));
+    String moment = host.variable(PastMoment.VARIABLE);
     if (!moment.isEmpty()) {
       request.putHeader(PastMoment.HEADER, moment);
     }
@@ -293,18 +262,17 @@ public final class ApiClient implements AutoCloseable {
         "cannot connect to the Skep daemon at "
             + host
             + ": "
-            + cause.getMessage()
+            + host.tunnel().flatMap(SshTunnel::lastWords).orElse(cause.getMessage())
             + ". "
             + advice());
   }
 
   private String advice() {
     try {
-      if ("unix".equals(host.getScheme()) && !Files.isWritable(Path.of(host.getPath()))) {
+      Path socket = host.socket().orElse(null);
+      if (socket != null && !Files.isWritable(socket)) {
         return "It is open to the group %s; root can add you by: skep context --user %s"
-            .formatted(
-                Files.getAttribute(Path.of(host.getPath()), "posix:group"),
-                System.getProperty("user.name"));
+            .formatted(Files.getAttribute(socket, "posix:group"), System.getProperty("user.name"));
       }
       return "Is it running?";
     } catch (IOException noSocket) {

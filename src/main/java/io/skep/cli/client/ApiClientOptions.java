@@ -2,8 +2,6 @@ package io.skep.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,16 +10,22 @@ import picocli.CommandLine.Option;
 /** Options that all commands with a connection to the daemon have. */
 public final class ApiClientOptions {
 
-  static final String DEFAULT_HOST = "unix:///run/skep/skep.sock";
-
   @Option(
       names = {"-H", "--host"},
       paramLabel = "URI",
       description =
-          "the address of the daemon's API (default: SKEP_HOST, else DOCKER_HOST, else "
-              + DEFAULT_HOST
+          "the daemon's address: unix://, tcp:// or ssh:// (default: SKEP_HOST, else DOCKER_HOST,"
+              + " else the Docker context, else unix://"
+              + Endpoint.DEFAULT_SOCKET
               + ")")
-  public @Nullable String host;
+  @Nullable String host;
+
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description =
+          "the Docker context with that address (default: DOCKER_CONTEXT, else the current one)")
+  @Nullable String context;
 
   @Option(names = "--json", description = "print JSON")
   public boolean json;
@@ -32,27 +36,30 @@ public final class ApiClientOptions {
       description = "show this help")
   boolean help;
 
-  /** The daemon's address. The path of a unix socket may be given without {@code unix://}. */
-  public URI uri(Map<String, String> environment) {
-    String given = host;
-    for (String name : new String[] {"SKEP_HOST", "DOCKER_HOST"}) {
-      String value = environment.get(name);
-      if (given == null && value != null && !value.isEmpty()) {
-        given = value;
-      }
+  private @Nullable Endpoint chosen;
+
+  /** Returns the daemon. All clients of a command share it, and so its SSH connection. */
+  public synchronized Endpoint endpoint() {
+    if (chosen == null) {
+      chosen = new EndpointChoice(host, context, System.getenv()).anywhere();
     }
-    String address = given == null ? DEFAULT_HOST : given;
-    URI uri = parse(address.startsWith("/") ? "unix://" + address : address);
-    if (!"unix".equals(uri.getScheme()) && !"tcp".equals(uri.getScheme())) {
-      throw new CommandFailed(
-          "host: " + address + " (expected: unix:///PATH or tcp://ADDRESS:PORT)");
-    }
-    return uri;
+    return chosen;
+  }
+
+  /** Chooses this host's daemon, for a command that also uses this host's files or engine. */
+  public synchronized Endpoint onThisHost() {
+    chosen = new EndpointChoice(host, context, System.getenv()).onThisHost();
+    return chosen;
   }
 
   /** Returns a client for complete responses. */
   public ApiClient connect() {
-    return ApiClient.at(uri(System.getenv()), System.getenv());
+    return ApiClient.at(endpoint());
+  }
+
+  /** Returns a client for streaming responses, without a timeout on reads. */
+  public ApiClient stream() {
+    return ApiClient.streaming(endpoint());
   }
 
   /** Prints a result: as JSON if that was asked for, else as text. */
@@ -64,13 +71,5 @@ public final class ApiClientOptions {
       text.accept(out);
     }
     out.flush();
-  }
-
-  private static URI parse(String address) {
-    try {
-      return URI.create(address);
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailed("host: " + address + " is not an address: " + e.getMessage());
-    }
   }
 }

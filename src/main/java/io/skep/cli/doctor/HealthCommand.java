@@ -38,8 +38,7 @@ public final class HealthCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       if (allServices || !services.isEmpty()) {
         ServiceVerdicts verdicts = ServiceVerdicts.of(apiClient, services);
         apiClientOptions.print(spec, verdicts.services(), verdicts::print);

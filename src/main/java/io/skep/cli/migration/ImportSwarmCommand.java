@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Endpoint;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
@@ -82,6 +83,13 @@ public final class ImportSwarmCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (options.endpoint().tunnel().isPresent()
+        && !spec.commandLine().getParseResult().hasMatchedOption("--from")) {
+      throw new CommandFailed(
+          "--from: missing (expected: a manager of the Docker Swarm, since Skep is on another host, "
+              + options.endpoint()
+              + ")");
+    }
     try (ApiClient skep = options.connect()) {
       ArrayNode steps = prepare(skep).run(yes);
       options.print(
@@ -120,9 +128,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
   }
 
   private Inventory readLive(ApiClient skep) {
-    ApiClientOptions source = new ApiClientOptions();
-    source.host = from;
-    try (ApiClient docker = source.connect()) {
+    try (ApiClient docker = ApiClient.at(Endpoint.ofEngine(from, System.getenv()))) {
       JsonNode swarm = docker.get("/info").path("Swarm");
       if (!swarm.path("ControlAvailable").asBoolean()) {
         throw new CommandFailed(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Endpoint;
 import io.skep.cli.output.Terminal;
 import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
@@ -41,13 +42,17 @@ final class MigrationOptions {
 
   /** Runs a step while no other one runs on this host. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
-    ApiClientOptions ofEngine = new ApiClientOptions();
-    ofEngine.host = hasEngineMoved() ? SocketPaths.MOVED : engine;
+    Endpoint daemon = api.onThisHost();
+    Endpoint ofEngine =
+        Endpoint.ofEngine(hasEngineMoved() ? SocketPaths.MOVED : engine, System.getenv());
+    if (ofEngine.tunnel().isPresent()) {
+      throw new CommandFailed("--engine: " + engine + " (expected: this host's engine)");
+    }
     MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
     Progress progress =
         new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
     try (FileChannel _ = folder.lock();
-        ApiClient docker = ofEngine.connect().ofEngine();
+        ApiClient docker = ApiClient.at(ofEngine).ofEngine();
         ApiClient skep = api.connect()) {
       Path root = Path.of(engineInfo(docker).path("DockerRootDir").asText());
       step.on(
@@ -56,7 +61,7 @@ final class MigrationOptions {
               new EngineMembership(
                   docker, new SwarmDirectory(root, folder.dockerSwarm()), progress),
               new SkepMembership(skep, progress),
-              new DockerContext(api.uri(System.getenv()), progress),
+              new DockerContext(daemon.uri(), progress),
               folder,
               progress));
       return 0;

@@ -27,8 +27,7 @@ public final class ExplainNetworkCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode answer = apiClient.get("/skep/v1/networks/" + UrlText.encode(network) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {

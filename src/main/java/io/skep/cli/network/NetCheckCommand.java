@@ -26,8 +26,7 @@ final class NetCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode answer = apiClient.get("/skep/v1/networks/check");
       JsonNode faults = answer.path("faults");
       JsonNode unchecked = answer.path("unchecked");

@@ -39,8 +39,7 @@ final class NetTraceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode answer =
           apiClient.get(
               "/skep/v1/networks/trace?from=" + UrlText.encode(from) + "&to=" + UrlText.encode(to));

@@ -125,7 +125,7 @@ public final class RunCommand implements Callable<Integer> {
     tty |= !noTty && !noInput && !options.json && Terminal.isAttached();
     // Input waits for as long as the command does not read it.
     try (ApiClient api = options.connect();
-        ApiClient steps = ApiClient.streaming(options.uri(System.getenv()), System.getenv())) {
+        ApiClient steps = options.stream()) {
       inBackground(() -> follow(api, steps));
       return exit.join();
     } catch (CompletionException e) {

@@ -40,8 +40,7 @@ public final class ExplainCommand implements Callable<Integer> {
     if (task.isEmpty()) {
       throw new CommandFailed("explain: a task or service is missing (see 'skep explain --help')");
     }
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       JsonNode answer = apiClient.get("/skep/v1/tasks/" + UrlText.encode(task) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {

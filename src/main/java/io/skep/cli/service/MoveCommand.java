@@ -63,8 +63,7 @@ public final class MoveCommand implements Callable<Integer> {
         ApiClient.JSON.createObjectNode().put("address", address).put("dataPathAddress", dataPath);
     managers.forEach(body.putArray("managers")::add);
     String ask = body.toString();
-    try (ApiClient apiClient =
-            ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.connect();
         Response moved = apiClient.send(Request.Method.POST, "/skep/v1/address", ask)) {
       JsonNode answer = ApiClient.JSON.readTree(moved.getBody());
       PrintWriter out = spec.commandLine().getOut();

@@ -171,7 +171,7 @@ public final class PlanCommand {
   }
 
   private static ApiClient api(ApiClientOptions apiClientOptions) {
-    return ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+    return apiClientOptions.connect();
   }
 
   private static void scale(ObjectNode wanted, long replicas) {

@@ -47,7 +47,7 @@ public final class PromoteCommand implements Runnable {
     }
     String object =
         stack.isEmpty() ? "services/" + UrlText.encode(service) : "stacks/" + UrlText.encode(stack);
-    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv())) {
+    try (ApiClient api = options.stream()) {
       JsonNode result =
           api.post(
               "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision),

@@ -34,7 +34,7 @@ public final class RebalanceCommand implements Runnable {
 
   @Override
   public void run() {
-    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv())) {
+    try (ApiClient api = options.stream()) {
       JsonNode result =
           api.post(
               "/skep/v1/rebalance?dryRun=" + plan,

@@ -62,8 +62,7 @@ public final class RevisionsCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--all does not go with --limit, --before or --json --fold");
     }
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       RevisionPages pages = new RevisionPages(apiClient, service, reveal);
       apiClient.noteNamesakes(service, spec.commandLine().getErr());
       PrintWriter out = spec.commandLine().getOut();

@@ -50,8 +50,7 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
-      try (ApiClient apiClient =
-          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      try (ApiClient apiClient = apiClientOptions.connect()) {
         JsonNode answer = apiClient.get(PATH);
         PrintWriter out = spec.commandLine().getOut();
         if (apiClientOptions.json) {
@@ -88,8 +87,7 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
-      try (ApiClient apiClient =
-          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      try (ApiClient apiClient = apiClientOptions.connect()) {
         apiClient.print(path(name), spec.commandLine().getOut());
         return 0;
       }
@@ -167,8 +165,7 @@ public final class SubscriptionCommand {
       Request.Method method,
       String path,
       String name) {
-    try (ApiClient apiClient =
-        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
       apiClient.send(method, path, "").close();
       print(
           spec,

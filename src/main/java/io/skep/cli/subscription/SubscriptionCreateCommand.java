@@ -90,8 +90,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient =
-            ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.connect();
         Response made =
             apiClient.send(Request.Method.POST, SubscriptionCommand.PATH, body().toString())) {
       JsonNode subscription = ApiClient.JSON.readTree(made.getBody());

@@ -49,8 +49,7 @@ final class SubscriptionReadCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String query = "?told=true" + (follow ? "&follow=true" : "");
-    try (ApiClient apiClient =
-            ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open(SubscriptionCommand.path(name) + "/events" + query)) {
       last = ServerSentEvents.read(response.getBody(), (id, data) -> print(apiClient, id, data));
       acknowledge(apiClient);

@@ -66,8 +66,7 @@ public final class TokenCommand {
       ask.put("role", role)
           .put("ttlSeconds", Lifetime.of("ttl", ttl).toSeconds())
           .put("uses", uses);
-      try (ApiClient apiClient =
-              ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+      try (ApiClient apiClient = apiClientOptions.connect();
           Response made = apiClient.send(Request.Method.POST, PATH, ask.toString())) {
         JsonNode token = ApiClient.JSON.readTree(made.getBody());
         print(spec, apiClientOptions.json ? token.toPrettyString() : token.path("token").asText());
@@ -90,8 +89,7 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      try (ApiClient apiClient =
-          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      try (ApiClient apiClient = apiClientOptions.connect()) {
         JsonNode answer = apiClient.get(PATH);
         if (apiClientOptions.json) {
           print(spec, answer.toPrettyString());
@@ -130,8 +128,7 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      try (ApiClient apiClient =
-              ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+      try (ApiClient apiClient = apiClientOptions.connect();
           Response done =
               apiClient.send(Request.Method.DELETE, PATH + "/" + UrlText.encode(id), "")) {
         print(

@@ -37,8 +37,7 @@ public final class VolumeCommands {
 
     @Override
     public Integer call() {
-      try (ApiClient apiClient =
-          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      try (ApiClient apiClient = apiClientOptions.connect()) {
         JsonNode answer = apiClient.get(PATH);
         apiClientOptions.print(spec, answer, out -> VolumeText.list(out, answer.path("volumes")));
         return 0;
@@ -79,8 +78,7 @@ public final class VolumeCommands {
     public Integer call() {
       ObjectNode body =
           ApiClient.JSON.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
-      try (ApiClient apiClient =
-          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      try (ApiClient apiClient = apiClientOptions.connect()) {
         JsonNode answer = apiClient.post(PATH + "/" + UrlText.encode(volume) + "/release", body);
         apiClientOptions.print(spec, answer, out -> VolumeText.released(out, answer));
         return 0;

@@ -108,8 +108,7 @@ public final class WhatIfCommand implements Callable<Integer> {
   /** Returns the report; shows the progress until it is there. */
   private JsonNode ask(ObjectNode question) {
     AtomicReference<@Nullable JsonNode> report = new AtomicReference<>();
-    try (ApiClient apiClient =
-            ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
+    try (ApiClient apiClient = apiClientOptions.stream();
         ProgressLine line = new ProgressLine(spec.commandLine().getErr());
         Response response =
             apiClient.send(Request.Method.POST, "/skep/v1/what-if", question.toString())) {

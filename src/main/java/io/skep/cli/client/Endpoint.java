@@ -1,0 +1,220 @@
+package io.skep.cli.client;
+
+import com.github.dockerjava.transport.SSLConfig;
+import io.skep.ca.PemContext;
+import io.skep.ca.PkiException;
+import io.skep.cli.ssh.SshAddress;
+import io.skep.cli.ssh.SshTunnel;
+import io.skep.files.TextFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Where a daemon listens, and how this command gets there. */
+public final class Endpoint {
+  static final String DEFAULT_SOCKET = "/run/skep/skep.sock";
+
+  private final String address;
+  private final String context;
+  private final URI uri;
+  private final @Nullable Tls tls;
+  private final @Nullable SshTunnel tunnel;
+  private final Map<String, String> environment;
+
+  /** The folder with ca.pem, cert.pem and key.pem, and whether any server is accepted. */
+  private record Tls(Path folder, boolean skipsVerification) {}
+
+  private Endpoint(
+      String given,
+      String context,
+      @Nullable Tls tls,
+      String skepSocket,
+      Map<String, String> environment) {
+    this.address =
+        given.startsWith("/")
+            ? "unix://" + given
+            : given.matches("[\\w.-]+:\\d+") ? "tcp://" + given : given;
+    this.context = context;
+    this.environment = environment;
+    this.tunnel = address.startsWith("ssh://") ? tunnel(address, skepSocket, environment) : null;
+    this.uri = parse(tunnel == null ? address : "unix://" + tunnel.socket());
+    this.tls = uri.getScheme().equals("tcp") ? tls : null;
+  }
+
+  /** Returns Skep at an address. The path of a unix socket may be given without {@code unix://}. */
+  public static Endpoint at(String address, Map<String, String> environment) {
+    return new Endpoint(address, "", tlsOf(environment), DEFAULT_SOCKET, environment);
+  }
+
+  /** The same for a Docker Engine. */
+  public static Endpoint ofEngine(String address, Map<String, String> environment) {
+    return new Endpoint(address, "", tlsOf(environment), "", environment);
+  }
+
+  /** Returns Skep at the address of a Docker context, with that context's certificates. */
+  static Endpoint ofContext(String name, Map<String, String> environment) {
+    DockerConfig.Context context = DockerConfig.of(environment).context(name);
+    Tls tls = new Tls(context.certificates(), context.skipsVerification());
+    boolean isTls = tls.skipsVerification() || Files.isDirectory(tls.folder());
+    return new Endpoint(context.host(), name, isTls ? tls : null, DEFAULT_SOCKET, environment);
+  }
+
+  private static @Nullable Tls tlsOf(Map<String, String> environment) {
+    if (environment.getOrDefault("DOCKER_TLS_VERIFY", "").isEmpty()) {
+      return null;
+    }
+    Path settings = DockerConfig.of(environment).folder();
+    String usual =
+        Files.exists(settings.resolve("ca.pem"))
+            ? settings.toString()
+            : System.getProperty("user.home") + "/.docker";
+    return new Tls(Path.of(environment.getOrDefault("DOCKER_CERT_PATH", usual)), false);
+  }
+
+  private static SshTunnel tunnel(
+      String address, String skepSocket, Map<String, String> environment) {
+    SshAddress parsed =
+        SshAddress.parse(address)
+            .orElseThrow(
+                () ->
+                    new CommandFailed(
+                        "host: %s (expected: %s)"
+                            .formatted(
+                                address.replaceFirst("^(ssh://[^/:@\\[]*):.*@", "$1:PASSWORD@"),
+                                SshAddress.FORM)));
+    try {
+      return new SshTunnel(parsed, skepSocket, environment);
+    } catch (IOException e) {
+      throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
+    }
+  }
+
+  private static URI parse(String address) {
+    URI uri;
+    try {
+      uri = URI.create(address.startsWith("unix://") ? address.replace(" ", "%20") : address);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailed("host: " + address + " is not an address: " + e.getMessage());
+    }
+    if (!("unix".equals(uri.getScheme()) && uri.getPath() != null)
+        && !("tcp".equals(uri.getScheme()) && uri.getHost() != null)) {
+      throw new CommandFailed(
+          "host: %s (expected: unix:///PATH, tcp://ADDRESS:PORT or %s)"
+              .formatted(address, SshAddress.FORM));
+    }
+    return uri;
+  }
+
+  /** Returns the unix socket or the TCP port to connect to; with SSH, the tunnel's socket. */
+  public URI uri() {
+    return uri;
+  }
+
+  public Optional<SshTunnel> tunnel() {
+    return Optional.ofNullable(tunnel);
+  }
+
+  /** Returns the daemon's own socket, if it is reached by that. */
+  public Optional<Path> socket() {
+    return address.startsWith("unix:") ? Optional.of(Path.of(uri.getPath())) : Optional.empty();
+  }
+
+  public boolean isTls() {
+    return tls != null;
+  }
+
+  /** Whether the address is a socket or a port of this host. */
+  public boolean isOnThisHost() {
+    if (!uri.getScheme().equals("tcp")) {
+      return tunnel == null;
+    }
+    try {
+      InetAddress host = InetAddress.getByName(uri.getHost());
+      return host.isLoopbackAddress()
+          || host.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(host) != null;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  /** Logs in if the way leads through SSH. */
+  void open() {
+    try {
+      if (tunnel != null) {
+        tunnel.open();
+      }
+    } catch (IOException e) {
+      throw new CommandFailed("cannot connect to " + this + ": " + e.getMessage());
+    }
+  }
+
+  @Nullable SSLConfig certificates() {
+    if (tls == null) {
+      return null;
+    }
+    try {
+      String chain = pem(tls.folder(), "cert");
+      String key = pem(tls.folder(), "key");
+      SSLContext made =
+          tls.skipsVerification()
+              ? PemContext.trustingAll(chain, key)
+              : PemContext.of(pem(tls.folder(), "ca"), chain, key);
+      return () -> made;
+    } catch (IOException | PkiException e) {
+      String origin = context.isEmpty() ? "DOCKER_CERT_PATH" : "context " + context;
+      throw new CommandFailed(origin + ": " + tls.folder() + ": " + e.getMessage());
+    }
+  }
+
+  private static String pem(Path folder, String name) throws IOException {
+    Path file = folder.resolve(name + ".pem");
+    return Files.exists(file) ? TextFile.readAscii(file) : "";
+  }
+
+  String variable(String name) {
+    return environment.getOrDefault(name, "");
+  }
+
+  /** Returns the value of the header with the user's access token. */
+  Optional<String> authorization() {
+    String token = TextFile.trimmed(variable("SKEP_TOKEN"));
+    return token.isEmpty() ? Optional.empty() : Optional.of("Bearer " + token);
+  }
+
+  /** Returns this command's variables, changed so that they name this daemon and no other. */
+  Map<String, String> exported() {
+    open();
+    Map<String, String> variables = new HashMap<>(environment);
+    List.of("SKEP_HOST", "DOCKER_HOST", "DOCKER_CONTEXT").forEach(variables::remove);
+    if (tls == null || !context.isEmpty()) {
+      List.of("DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH").forEach(variables::remove);
+    } else {
+      variables.put("DOCKER_CERT_PATH", tls.folder().toAbsolutePath().toString());
+    }
+    if (tls != null && !context.isEmpty()) {
+      variables.put("DOCKER_CONTEXT", context);
+    } else {
+      variables.put("DOCKER_HOST", socket().map(path -> "unix://" + path).orElse(uri.toString()));
+    }
+    variables.computeIfPresent(
+        "DOCKER_CONFIG",
+        (_, folder) -> folder.isEmpty() ? null : Path.of(folder).toAbsolutePath().toString());
+    return variables;
+  }
+
+  /** Returns the address as the user knows it, with the context that has named it. */
+  @Override
+  public String toString() {
+    return context.isEmpty() ? address : address + " (context " + context + ")";
+  }
+}

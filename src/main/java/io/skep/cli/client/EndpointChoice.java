@@ -1,0 +1,98 @@
+package io.skep.cli.client;
+
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the daemon in the order of the {@code docker} command: an option, a variable with an
+ * address, DOCKER_CONTEXT, the current context.
+ */
+record EndpointChoice(
+    @Nullable String host, @Nullable String context, Map<String, String> environment) {
+  private static final String NO_CONTEXT = "default";
+  private static final int PING_SECONDS = 5;
+
+  /** Returns the daemon for a command that works from anywhere. */
+  Endpoint anywhere() {
+    return named().or(this::ofCurrentContext).orElseGet(this::usual);
+  }
+
+  /**
+   * Returns the daemon for a command that also works on this host's files or engine. The current
+   * context does not count, and another host is refused.
+   */
+  Endpoint onThisHost() {
+    Endpoint endpoint = named().orElseGet(this::usual);
+    if (!endpoint.isOnThisHost()) {
+      throw new CommandFailed(
+          "host: "
+              + endpoint
+              + " (expected: this host's daemon; run this command on the node itself)");
+    }
+    return endpoint;
+  }
+
+  private Endpoint usual() {
+    return Endpoint.at(Endpoint.DEFAULT_SOCKET, environment);
+  }
+
+  private Optional<Endpoint> named() {
+    if (context != null && !context.isEmpty()) {
+      if (host != null) {
+        throw new CommandFailed("--host with --context (expected: one of them)");
+      }
+      if (!context.equals(NO_CONTEXT)) {
+        return Optional.of(Endpoint.ofContext(context, environment));
+      }
+    }
+    return Optional.ofNullable(host)
+        .or(() -> variable("SKEP_HOST", "DOCKER_HOST"))
+        .map(address -> Endpoint.at(address, environment));
+  }
+
+  private Optional<Endpoint> ofCurrentContext() {
+    return Optional.ofNullable(context)
+        .filter(name -> !name.isEmpty())
+        .or(() -> variable("DOCKER_CONTEXT"))
+        .or(() -> Optional.of(DockerConfig.of(environment).currentContext()))
+        .filter(name -> !name.isEmpty() && !name.equals(NO_CONTEXT))
+        .map(name -> Endpoint.ofContext(name, environment))
+        .filter(endpoint -> !isOwnEngine(endpoint));
+  }
+
+  private Optional<String> variable(String... names) {
+    return Stream.of(names)
+        .map(name -> environment.getOrDefault(name, ""))
+        .filter(value -> !value.isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * Whether it is this host's plain engine, beside which Skep has its usual socket. What does not
+   * answer counts only if it is named like an engine's socket, since it may be a broken tunnel to
+   * another swarm.
+   */
+  private static boolean isOwnEngine(Endpoint endpoint) {
+    Optional<String> socket = endpoint.socket().map(Object::toString);
+    if (socket.equals(Optional.of(Endpoint.DEFAULT_SOCKET)) || !endpoint.isOnThisHost()) {
+      return false;
+    }
+    boolean looksLikeOne = socket.orElse("").matches(".*/(docker|podman)[^/]*\\.sock");
+    return CompletableFuture.supplyAsync(() -> !isSkep(endpoint), Thread::startVirtualThread)
+        .orTimeout(PING_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(_ -> looksLikeOne)
+        .join();
+  }
+
+  private static boolean isSkep(Endpoint endpoint) {
+    try (ApiClient api = ApiClient.at(endpoint);
+        Response answer = api.open("/_ping")) {
+      return String.valueOf(answer.getHeader("Server")).startsWith("Skep/");
+    }
+  }
+}

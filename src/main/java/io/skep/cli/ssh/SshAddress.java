@@ -1,0 +1,84 @@
+package io.skep.cli.ssh;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An address {@code ssh://[USER@]HOST[:PORT][/SOCKET]}. Parts that it leaves out are empty.
+ *
+ * <p>{@link java.net.URI} would refuse the underscores that aliases in ssh's settings may have.
+ */
+public record SshAddress(String user, String host, String port, String socket) {
+  /** The form of an address, for messages. */
+  public static final String FORM = "ssh://[USER@]HOST[:PORT][/SOCKET]";
+
+  private static final int LAST_PORT = 65_535;
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          "ssh://(?:([^/:?#]*)@)?(?:\\[([\\w:.%]+)]|(\\w[\\w.+-]*))(?::(\\d{0,5}))?(/[^?#]*)?");
+
+  /** No user looks like an option, or has what a shell would act on in a ProxyCommand. */
+  private static final Pattern USER = Pattern.compile("|[\\p{L}\\w][\\p{L}\\w.@+=\\\\-]*\\$?");
+
+  /** Parses an address; empty if it is none. */
+  public static Optional<SshAddress> parse(String text) {
+    Matcher parts = ADDRESS.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+              new SshAddress(
+                  decoded(parts, 1),
+                  decoded(parts, 2) + decoded(parts, 3),
+                  decoded(parts, 4),
+                  decoded(parts, 5).replaceFirst("^/+$", "")))
+          .filter(SshAddress::isValid);
+    } catch (IllegalArgumentException badEscape) {
+      return Optional.empty();
+    }
+  }
+
+  private static String decoded(Matcher parts, int group) {
+    String part = Objects.requireNonNullElse(parts.group(group), "");
+    return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  private boolean isValid() {
+    return USER.matcher(user).matches()
+        && host.matches("[\\w:][\\w:.%+-]*")
+        && (port.isEmpty() || (Integer.parseInt(port) > 0 && Integer.parseInt(port) <= LAST_PORT))
+        && socket.chars().noneMatch(Character::isISOControl);
+  }
+
+  /** Returns the arguments of ssh that name the user, the port and the host. */
+  List<String> destination() {
+    List<String> words = new ArrayList<>();
+    if (!user.isEmpty()) {
+      words.addAll(List.of("-l", user));
+    }
+    if (!port.isEmpty()) {
+      words.addAll(List.of("-p", port));
+    }
+    words.addAll(List.of("--", host));
+    return words;
+  }
+
+  /** Returns the command that joins its input and output to the socket, for the remote shell. */
+  String dial() {
+    String path = socket.matches("[\\w/.-]*") ? socket : "'" + socket.replace("'", "'\\''") + "'";
+    return "docker "
+        + (socket.isEmpty() ? "" : "--host unix://" + path + " ")
+        + "system dial-stdio";
+  }
+
+  SshAddress at(String otherSocket) {
+    return new SshAddress(user, host, port, otherSocket);
+  }
+}

@@ -1,0 +1,179 @@
+package io.skep.cli.ssh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ssh processes for one host. The first logs in, and the others are sessions in its connection,
+ * so that the user is asked once and a firewall counts one connection.
+ */
+final class SshProcesses {
+  private static final int MOST_WORDS = 4096;
+
+  /** Control-C reaches all processes of a terminal, but {@code skep run} has to outlive it. */
+  private static final String LOGIN = "trap '' INT; exec ssh \"$@\"";
+
+  /** A session handles the signal even if it is ignored, so it leaves the process group. */
+  private static final String SESSION =
+      """
+      command -v setsid >/dev/null && exec setsid ssh "$@"
+      command -v perl >/dev/null && exec perl -MPOSIX -e 'setsid; exec @ARGV' ssh "$@"
+      exec ssh "$@"
+      """;
+
+  private final SshAddress address;
+  private final Map<String, String> environment;
+  private final Path control;
+  private final Set<Process> running = ConcurrentHashMap.newKeySet();
+  private @Nullable Boolean userShares;
+  private boolean ended;
+
+  /** A process, and what it says on its standard error until it ends. */
+  record Started(Process process, CompletableFuture<String> said) {
+    /** Waits for the end of a process that has failed, and returns its words as one line. */
+    String words() {
+      String words = said.copy().completeOnTimeout("", 5, TimeUnit.SECONDS).join();
+      return words.isEmpty() ? "ssh has ended without a message" : words;
+    }
+
+    /** Waits as {@link #words} does, and returns the exit code; -1 if there is none. */
+    int status() {
+      return process
+          .onExit()
+          .thenApply(Process::exitValue)
+          .completeOnTimeout(-1, 5, TimeUnit.SECONDS)
+          .join();
+    }
+  }
+
+  SshProcesses(SshAddress address, Map<String, String> environment, Path control) {
+    this.address = address;
+    this.environment = environment;
+    this.control = control;
+  }
+
+  /** Logs in, with ssh's questions on the terminal, and runs a command. */
+  Started login(String command) throws IOException {
+    List<String> options = new ArrayList<>();
+    if (!userShares()) {
+      Files.deleteIfExists(control);
+      options.addAll(List.of("-o", "ControlMaster=yes", "-o", "ControlPersist=no"));
+    }
+    return start(LOGIN, shared(options), List.of(command));
+  }
+
+  /** Runs a command in the connection of the login. */
+  Started session(String command) throws IOException {
+    return start(SESSION, shared(List.of("-o", "ControlMaster=no")), List.of(command));
+  }
+
+  /** Connects to a port that the host reaches, in the connection of the login. */
+  Started forward(String target) throws IOException {
+    return start(SESSION, shared(List.of("-o", "ControlMaster=no", "-W", target)), List.of());
+  }
+
+  private List<String> shared(List<String> options) throws IOException {
+    List<String> all = new ArrayList<>(options);
+    if (!userShares()) {
+      all.addAll(List.of("-S", control.toString()));
+    }
+    // Settings for the user's shells on that host must not apply here.
+    for (String setting :
+        List.of(
+            "ConnectTimeout=30",
+            "ServerAliveInterval=15",
+            "ClearAllForwardings=yes",
+            "RemoteCommand=none",
+            "PermitLocalCommand=no")) {
+      all.addAll(List.of("-o", setting));
+    }
+    all.add("-T");
+    return all;
+  }
+
+  /** Whether the user's settings share connections, which then serve several commands. */
+  private synchronized boolean userShares() throws IOException {
+    if (userShares == null) {
+      Process query = start(LOGIN, List.of("-G"), List.of()).process();
+      query.getOutputStream().close();
+      List<String> settings =
+          new String(query.getInputStream().readAllBytes(), UTF_8).lines().toList();
+      userShares =
+          settings.stream()
+              .filter(line -> line.startsWith("controlpath "))
+              .map(line -> Path.of(line.substring(line.indexOf(' ') + 1)))
+              .anyMatch(path -> Files.exists(path) || !settings.contains("controlmaster false"));
+    }
+    return userShares;
+  }
+
+  private Started start(String script, List<String> options, List<String> command)
+      throws IOException {
+    ProcessBuilder ssh = new ProcessBuilder("/bin/sh", "-c", script, "sh");
+    ssh.command().addAll(options);
+    ssh.command().addAll(address.destination());
+    ssh.command().addAll(command);
+    if (environment.containsKey("PATH")) {
+      ssh.environment().put("PATH", environment.get("PATH"));
+    }
+    Process process;
+    synchronized (running) {
+      if (ended) {
+        throw new IOException("this command is ending");
+      }
+      process = ssh.start();
+      running.add(process);
+    }
+    var _ = process.onExit().thenAccept(running::remove);
+    return new Started(
+        process,
+        CompletableFuture.supplyAsync(
+            () -> words(process), work -> Thread.ofPlatform().daemon().start(work)));
+  }
+
+  /** Keeps the end of the text, where the reason follows any banner. */
+  private static String words(Process process) {
+    StringBuilder text = new StringBuilder();
+    try (InputStream err = process.getErrorStream()) {
+      byte[] piece = new byte[MOST_WORDS];
+      for (int count = err.read(piece); count >= 0; count = err.read(piece)) {
+        text.append(new String(piece, 0, count, UTF_8));
+        text.delete(0, Math.max(0, text.length() - MOST_WORDS));
+      }
+    } catch (IOException _) {
+      // The process was ended from here.
+    }
+    return text.toString()
+        .lines()
+        .map(line -> line.replaceAll("^[@\\s]+|[@\\s]+$", ""))
+        .filter(line -> !line.isEmpty())
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Ends all processes. If this process is killed instead, the end of their input ends them. */
+  void endAll() {
+    synchronized (running) {
+      ended = true;
+    }
+    List<Process> all = List.copyOf(running);
+    all.forEach(process -> process.toHandle().destroy());
+    CompletableFuture.allOf(all.stream().map(Process::onExit).toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> true)
+        .completeOnTimeout(false, 2, TimeUnit.SECONDS)
+        .join();
+    all.forEach(process -> process.toHandle().destroyForcibly());
+  }
+}
