@@ -49,7 +49,7 @@ final class Options {
           case "", "always", "missing", "never" -> policy.text();
           case "if_not_present" -> "missing";
           case "build" -> {
-            policy.warn("images are not built, so it means missing");
+            policy.warn("images are built only with --build, so it means missing");
             yield "missing";
           }
           case String text when text.matches("refresh|daily|weekly|every_\\w+") -> {

@@ -59,7 +59,7 @@ final class Services {
     service.get("label_file").skip();
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
-    labels.put(StackSpec.IMAGE, service.get("image").required("an image that the nodes can pull"));
+    labels.put(StackSpec.IMAGE, image(service));
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.word());
     }
@@ -89,6 +89,21 @@ final class Services {
         null,
         new EndpointSpec(
             deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.ifEmpty(published)));
+  }
+
+  /** The command builds before it sends the model, and then names the node that has the images. */
+  private String image(Value service) {
+    Value build = service.get("build");
+    build.skip();
+    if (!build.isSet()) {
+      return service.get("image").required("an image that the nodes can pull");
+    }
+    Value images = project.model().get("x-skep-images");
+    images.skip();
+    if (!images.has("node")) {
+      build.ignore("without --build, the existing image is used");
+    }
+    return service.get("image").required("a name for the image of build; --build gives it one");
   }
 
   private static LogDriver logDriver(Value logging) {

@@ -26,7 +26,6 @@ final class UnsupportedKeys {
   private static final Map<String, String> IGNORED =
       table(
           """
-      build: images are not built; push the image first
       priority: the engine orders the networks of a task
       """);
 

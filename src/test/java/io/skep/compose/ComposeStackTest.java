@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;
@@ -75,6 +76,21 @@ final class ComposeStackTest {
         .asString()
         .startsWith("services.web." + key.split(":", 2)[0])
         .contains("ignored");
+  }
+
+  @Test
+  void aBuildThatHasRunIsNotCalledIgnored() throws IOException {
+    ObjectNode body =
+        (ObjectNode)
+            YAML.readTree("compose: {services: {web: {image: a, build: {}, restart: always}}}");
+    assertThat(ComposeStack.of("shop", body).warnings())
+        .containsExactly(
+            "services.web.build: ignored: without --build, the existing image is used");
+    body.withObject("/compose/x-skep-images").put("node", "n1");
+    assertThat(ComposeStack.of("shop", body).warnings()).isEmpty();
+    body.withObject("/compose/services/web").remove("image");
+    assertThatThrownBy(() -> ComposeStack.of("shop", body))
+        .hasMessageContaining("image: missing (expected: a name for the image of build; --build");
   }
 
   /** The short syntax, as Compose 2 and Compose 5 print it. */

@@ -53,18 +53,17 @@ public final class ComposeOptions {
   private boolean withRegistryAuth;
 
   /**
-   * Returns the model as {@code compose}, the contents of {@code secrets} and {@code configs} by
-   * key, and, if asked for, {@code registryAuth} by image.
+   * Reads the files.
    *
    * @param services lists the stack's services that are deployed; called only if that matters
    * @param warn gets single lines without control characters
    * @throws CommandFailed if the files cannot be read, or no tool for that is installed
    */
-  public ObjectNode read(String stack, Supplier<JsonNode> services, Consumer<String> warn) {
+  public ComposeFiles read(String stack, Supplier<JsonNode> services, Consumer<String> warn) {
     return read(stack, services, warn, Shell.current());
   }
 
-  ObjectNode read(String stack, Supplier<JsonNode> services, Consumer<String> warn, Shell shell) {
+  ComposeFiles read(String stack, Supplier<JsonNode> services, Consumer<String> warn, Shell shell) {
     if (!readAs.matches("|compose|stack")) {
       throw new CommandFailed(
           "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
@@ -73,9 +72,10 @@ public final class ComposeOptions {
     try (Sources sources = new Sources()) {
       try {
         sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
-        ObjectNode body =
+        ComposeFiles read =
             new ComposeReader(shell, sources, warnings::add)
                 .read(stack, profiles, () -> format(sources.survey(), services));
+        ObjectNode body = read.body();
         if (!readAs.isEmpty()) {
           body.put("readAs", readAs);
         }
@@ -83,7 +83,7 @@ public final class ComposeOptions {
           body.set(
               "registryAuth", new RegistryLogins(shell, warnings::add).of(body.path("compose")));
         }
-        return body;
+        return read;
       } catch (IOException | InvalidPathException e) {
         throw new CommandFailed(PlainText.line(sources.original(String.valueOf(e.getMessage()))));
       } finally {

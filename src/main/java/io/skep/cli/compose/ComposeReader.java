@@ -41,7 +41,7 @@ final class ComposeReader {
     this.compose = ComposeTool.find(shell, sources);
   }
 
-  ObjectNode read(String stack, List<String> named, Supplier<Optional<FileFormat>> settled)
+  ComposeFiles read(String stack, List<String> named, Supplier<Optional<FileFormat>> settled)
       throws IOException {
     Map<String, String> variables =
         compose.isPresent() ? compose.get().variables(stack) : plainVariables();
@@ -70,11 +70,20 @@ final class ComposeReader {
     profiles.stream()
         .filter(name -> !known.contains(name))
         .forEach(name -> warn.accept("no service has the profile " + PlainText.quoted(name)));
+    String project = ComposeTool.projectName(stack);
+    Path directory = Path.of(sources.original(sources.directory().toString()));
+    ImageBuilder builder =
+        new ImageBuilder(
+            new Builds(model, project, directory),
+            project,
+            shell.in(directory),
+            compose.filter(tool -> !tool.legacy()).map(ComposeTool::program).orElse(List.of()),
+            variables);
     ObjectNode body = model.objectNode().set("compose", model);
     Contents contents = new Contents(shell, variables, warn);
     body.set("secrets", contents.of(model, "secrets"));
     body.set("configs", contents.of(model, "configs"));
-    return body;
+    return new ComposeFiles(body, builder);
   }
 
   private ObjectNode model(
@@ -125,6 +134,7 @@ final class ComposeReader {
           .put(FormatSigns.TAKEN_BY, takenBy);
     }
     keepEmpty(model, composed, variables.keySet());
+    Builds.copy(composed, model);
     if (composed.isObject() && !compose.orElseThrow().legacy()) {
       Disagreements.report(model, composed, warn);
     } else {

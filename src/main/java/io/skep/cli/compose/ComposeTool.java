@@ -126,7 +126,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
   }
 
   /** Compose takes fewer names than a stack may have. */
-  private static String projectName(String stack) {
+  static String projectName(String stack) {
     return stack
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^a-z0-9_-]", "-")

@@ -75,7 +75,7 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
             all.put(name, value);
           } else {
             // Java would encode the value by the locale, which is ASCII in many pipelines.
-            script.append("export %s='%s'\n".formatted(name, value.replace("'", "'\\''")));
+            script.append("export %s=%s\n".formatted(name, quoted(value)));
           }
         });
     Shell shell = new Shell(directory, all, input);
@@ -84,6 +84,11 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
         : shell.run(
             Stream.concat(Stream.of("/bin/sh", "-s", "--"), command.stream()).toList(),
             script + "exec \"$@\"\n");
+  }
+
+  /** Returns the word as a script has to spell it. */
+  static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
   }
 
   ToolOutput run(List<String> command, String text) throws IOException {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.compose.ComposeFiles;
 import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.RolloutOptions.Consent;
 import io.skep.cli.output.RevealOption;
@@ -67,7 +68,14 @@ public final class DeployCommand implements Callable<Integer> {
       description = "stop the containers of the Compose project, and go on with their data")
   boolean takeOver;
 
-  @Option(names = "--dry-run", description = "only show the plan")
+  @Option(
+      names = "--build",
+      description = "first build the images of the services with build, on the manager's engine")
+  boolean build;
+
+  @Option(
+      names = "--dry-run",
+      description = "only show the plan; with --build, the new images do not keep their names")
   boolean dryRun;
 
   @Option(
@@ -79,9 +87,21 @@ public final class DeployCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    Consumer<String> warn = words -> spec.commandLine().getErr().println("warning: " + words);
+    StackBuild builds = new StackBuild(api, warn);
+    try {
+      return deploy(builds, warn);
+    } finally {
+      if (dryRun) {
+        builds.takeBack();
+      }
+    }
+  }
+
+  private int deploy(StackBuild builds, Consumer<String> warn) {
     ObjectNode body;
     try {
-      body = body(words -> spec.commandLine().getErr().println("warning: " + words));
+      body = body(builds, warn);
     } catch (CommandFailed failure) {
       api.print(
           spec,
@@ -127,7 +147,7 @@ public final class DeployCommand implements Callable<Integer> {
     }
   }
 
-  private ObjectNode body(Consumer<String> warn) {
+  private ObjectNode body(StackBuild builds, Consumer<String> warn) {
     String resolve = resolveImage == null ? "always" : resolveImage;
     if (!Set.of("always", "changed", "never").contains(resolve)) {
       throw new CommandFailed(
@@ -137,9 +157,10 @@ public final class DeployCommand implements Callable<Integer> {
       throw new CommandFailed(
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
+    ComposeFiles files = compose.read(stack, this::deployedServices, warn);
     ObjectNode body =
-        compose
-            .read(stack, this::deployedServices, warn)
+        files
+            .body()
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));
@@ -152,9 +173,20 @@ public final class DeployCommand implements Callable<Integer> {
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
     }
+    Set<String> local = build ? files.builder().images() : files.builder().unnamedImages();
+    if (!local.isEmpty()) {
+      ObjectNode images = body.withObject("/compose/x-skep-images");
+      local.forEach(images.putArray("built")::add);
+      if (build) {
+        images.put("node", builds.run(files.builder()));
+      }
+    } else if (build) {
+      warn.accept("--build has no effect, as no service has build");
+    }
     if (!resolve.equals("never")) {
       try (ApiClient client = api.connect()) {
         List<String> unknown = ImageDigests.addTo(body, client);
+        body.withObject("/images").remove(local);
         if (!unknown.isEmpty()) {
           warn.accept(
               "no registry gave a digest for "

@@ -62,6 +62,10 @@ final class Workstation {
   }
 
   ObjectNode read(String stack, String... options) {
+    return files(stack, options).body();
+  }
+
+  ComposeFiles files(String stack, String... options) {
     return CommandLine.populateCommand(new ComposeOptions(), options)
         .read(
             stack,

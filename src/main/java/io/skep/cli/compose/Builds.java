@@ -1,0 +1,160 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.container.ImageName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The services of a model that have {@code build}, as a Compose model of their own with absolute
+ * paths. As in any model, {@code $$} stands for a dollar sign.
+ */
+final class Builds {
+  private final ObjectNode own;
+  private final Set<String> namedHere = new TreeSet<>();
+
+  /**
+   * Takes the builds from a model. There, it names the images that have no name, and removes the
+   * secrets that only builds use, so that they do not reach the swarm.
+   */
+  Builds(ObjectNode model, String project, Path directory) {
+    own = model.objectNode();
+    ObjectNode services = own.putObject("services");
+    for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
+      if (entry.getValue() instanceof ObjectNode service && service.hasNonNull("build")) {
+        if (service.path("image").asText("").isEmpty()) {
+          service.put("image", project + "-" + entry.getKey().toLowerCase(Locale.ROOT));
+          namedHere.add(service.path("image").asText());
+        }
+        ObjectNode copy = service.deepCopy().retain("image", "platform", "depends_on");
+        services.set(entry.getKey(), copy.set("build", absolute(service.path("build"), directory)));
+      }
+    }
+    moveSecrets(model);
+  }
+
+  private ObjectNode absolute(JsonNode written, Path directory) {
+    ObjectNode build =
+        written instanceof ObjectNode keys
+            ? keys.deepCopy()
+            : own.objectNode().put("context", written.asText());
+    String context = build.path("context").asText("");
+    if (!isRemote(context)) {
+      Path base = Path.of(directory.toString().replace("$", "$$"));
+      build.put("context", base.resolve(context).normalize().toString());
+    }
+    return build;
+  }
+
+  static boolean isRemote(String context) {
+    return context.matches("(\\w[\\w+.-]*://|git@|github\\.com/).*");
+  }
+
+  private void moveSecrets(ObjectNode model) {
+    Set<String> inSwarm = new HashSet<>(model.path("volumes").findValuesAsText("secret"));
+    model
+        .path("services")
+        .forEach(service -> inSwarm.addAll(service.path("secrets").findValuesAsText("source")));
+    List<String> ofBuilds =
+        own.path("services")
+            .valueStream()
+            .flatMap(service -> service.at("/build/secrets").valueStream())
+            .map(secret -> secret.path("source").asText(secret.asText()))
+            .toList();
+    for (String key : ofBuilds) {
+      if (model.path("secrets").get(key) instanceof ObjectNode declared) {
+        own.withObjectProperty("secrets")
+            .set(key, declared.deepCopy().retain("file", "environment"));
+        if (!inSwarm.contains(key)) {
+          model.withObjectProperty("secrets").remove(key);
+        }
+      }
+    }
+  }
+
+  /** Gives the services of the Docker CLI's model what Compose has read, which knows more keys. */
+  static void copy(JsonNode composed, ObjectNode model) {
+    composed
+        .path("services")
+        .forEachEntry(
+            (name, service) -> {
+              if (service.has("build")
+                  && model.path("services").get(name) instanceof ObjectNode to) {
+                to.set("build", service.get("build"));
+              }
+            });
+  }
+
+  Set<String> namedHere() {
+    return namedHere;
+  }
+
+  Set<String> images() {
+    Set<String> images = new TreeSet<>();
+    own.path("services").forEach(service -> images.add(service.path("image").asText()));
+    return images;
+  }
+
+  /** Returns the variables from which arguments without a value and secrets get their content. */
+  Set<String> variables() {
+    Set<String> names = new TreeSet<>();
+    own.path("secrets").forEach(secret -> names.add(secret.path("environment").asText()));
+    own.path("services")
+        .valueStream()
+        .flatMap(service -> service.at("/build/args").propertyStream())
+        .filter(argument -> argument.getValue().isNull())
+        .forEach(argument -> names.add(argument.getKey()));
+    return names;
+  }
+
+  /**
+   * Returns the model with one service for each image, after those that it depends on, as its
+   * Dockerfile may start from their images.
+   *
+   * @throws IOException if two different builds have the same image
+   */
+  ObjectNode ordered() throws IOException {
+    ObjectNode ordered = own.deepCopy();
+    ObjectNode services = ordered.putObject("services");
+    Set<String> seen = new HashSet<>();
+    Map<String, String> builders = new HashMap<>();
+    for (Map.Entry<String, JsonNode> service : own.path("services").properties()) {
+      add(service.getKey(), services, seen, builders);
+    }
+    return ordered;
+  }
+
+  private void add(String name, ObjectNode services, Set<String> seen, Map<String, String> builders)
+      throws IOException {
+    if (!(own.path("services").get(name) instanceof ObjectNode service) || !seen.add(name)) {
+      return;
+    }
+    JsonNode awaited = service.path("depends_on");
+    List<String> earlier =
+        awaited.isArray()
+            ? awaited.valueStream().map(JsonNode::asText).toList()
+            : awaited.propertyStream().map(Map.Entry::getKey).toList();
+    for (String other : earlier) {
+      add(other, services, seen, builders);
+    }
+    String image = service.path("image").asText();
+    String first = builders.putIfAbsent(ImageName.familiar(image), name);
+    if (first == null) {
+      ObjectNode copy = service.deepCopy();
+      earlier.stream().filter(services::has).forEach(copy.putArray("depends_on")::add);
+      services.set(name, copy);
+    } else if (!services.path(first).path("build").equals(service.path("build"))) {
+      throw new IOException(
+          "services.%s.image: %s (expected: another name, since %s builds it differently)"
+              .formatted(name, image, first));
+    }
+  }
+}
