@@ -41,6 +41,9 @@ want_tests() {
   want curl curl
   want mkfs.ext4 e2fsprogs
   want socat socat
+  want getfattr attr
+  want setfacl acl
+  want setcap libcap2-bin
   # Tests with these are skipped without them. Ubuntu has Chromium only as a snap.
   if grep -qsx ID=debian /etc/os-release; then
     want chromedriver chromium-driver

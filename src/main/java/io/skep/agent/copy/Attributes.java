@@ -1,0 +1,177 @@
+package io.skep.agent.copy;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * All that is copied of an inode besides its content.
+ *
+ * @param mode its type and permissions
+ * @param extended the values in hexadecimal, by name
+ */
+record Attributes(
+    int mode,
+    long user,
+    long group,
+    Instant accessed,
+    Instant modified,
+    Map<String, String> extended) {
+  static final String ACL = "system.posix_acl_";
+
+  private static final int MOST_EXTENDED_BYTES = 8 << 20;
+  private static final List<String> COPIED = List.of("user.", "trusted.", "security.", ACL);
+
+  /** Each host's own kernel sets these. */
+  private static final Set<String> OF_HOST =
+      Set.of("security.selinux", "security.evm", "security.ima");
+
+  /** Reads those of an inode, with the ids that they get on the receiver. */
+  static Attributes of(Inode inode, Status status, Owners owners) throws FileException {
+    Map<String, String> extended = extended(inode, owners);
+    String acl = extended.get(ACL + "access");
+    return new Attributes(
+        acl == null ? status.mode() : agreeing(status.mode(), HexFormat.of().parseHex(acl)),
+        owners.user(status.user()),
+        owners.group(status.group()),
+        status.accessed(),
+        status.modified(),
+        extended);
+  }
+
+  private static Map<String, String> extended(Inode inode, Owners owners) throws FileException {
+    Map<String, String> all = new TreeMap<>();
+    long bytes = 0;
+    for (String name : inode.attributeNames()) {
+      boolean isCopied = COPIED.stream().anyMatch(name::startsWith) && !OF_HOST.contains(name);
+      byte[] value = isCopied ? inode.attribute(name) : null;
+      if (value != null) {
+        bytes += name.length() + value.length;
+        if (bytes > MOST_EXTENDED_BYTES) {
+          throw new FileException("its extended attributes are larger than 8 MiB");
+        }
+        all.put(name, HexFormat.of().formatHex(owners.translated(name, value)));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Takes the permissions from the ACL. The kernel keeps the two in line, but they were read one
+   * after the other, and no file can have a pair that disagrees.
+   */
+  private static int agreeing(int mode, byte[] acl) {
+    int agreed = mode;
+    for (int at = 4; at + 8 <= acl.length; at += 8) {
+      int shift =
+          switch (acl[at]) {
+            case 0x01 -> 6; // the owner
+            case 0x04, 0x10 -> 3; // the group, and after it the mask
+            case 0x20 -> 0; // others
+            default -> -1;
+          };
+      agreed = shift < 0 ? agreed : (agreed & ~(7 << shift)) | (acl[at + 2] << shift);
+    }
+    return agreed;
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeShort(mode);
+    out.writeInt((int) user);
+    out.writeInt((int) group);
+    Wire.writeTime(out, accessed);
+    Wire.writeTime(out, modified);
+    out.writeShort(extended.size());
+    for (Map.Entry<String, String> each : extended.entrySet()) {
+      Wire.writeText(out, each.getKey());
+      out.writeInt(each.getValue().length() / 2);
+      out.write(HexFormat.of().parseHex(each.getValue()));
+    }
+  }
+
+  static Attributes read(DataInputStream in) throws IOException {
+    int mode = in.readUnsignedShort();
+    long user = Integer.toUnsignedLong(in.readInt());
+    long group = Integer.toUnsignedLong(in.readInt());
+    Instant accessed = Wire.readTime(in);
+    Instant modified = Wire.readTime(in);
+    Map<String, String> extended = new TreeMap<>();
+    int left = MOST_EXTENDED_BYTES;
+    for (int count = in.readUnsignedShort(); count > 0; count--) {
+      String name = Wire.readText(in);
+      left -= name.length();
+      byte[] value = Wire.readBytes(in, in.readInt(), Math.min(left, Kernel.BUFFER));
+      left -= value.length;
+      extended.put(name, HexFormat.of().formatHex(value));
+    }
+    return new Attributes(mode, user, group, accessed, modified, extended);
+  }
+
+  /**
+   * Gives them to an inode, and reads them back. The order matters: a new owner takes capabilities
+   * and the setuid bit away, and an ACL changes the permissions.
+   *
+   * @param now the inode's present status
+   */
+  void giveTo(Inode inode, Status now) throws FileException {
+    boolean newOwner = now.user() != user || now.group() != group;
+    if (newOwner) {
+      inode.setOwner(user, group);
+    }
+    Map<String, String> present = extended(inode, Owners.SAME);
+    boolean newExtended = !present.equals(extended);
+    if (newExtended) {
+      replaceExtended(inode, present);
+    }
+    if (now.type() != Status.SYMBOLIC_LINK && (newOwner || newExtended || now.mode() != mode)) {
+      inode.setPermissions(mode & Status.PERMISSIONS);
+    }
+    inode.setTimes(accessed, modified);
+    String lost = difference(inode.status(), newExtended ? extended(inode, Owners.SAME) : present);
+    if (!lost.isEmpty()) {
+      throw new FileException("this file system cannot store its " + lost);
+    }
+  }
+
+  /** Whether an inode has them, but for the time of the last access. */
+  boolean areThoseOf(Inode inode, Status now) throws FileException {
+    return difference(now, extended(inode, Owners.SAME)).isEmpty();
+  }
+
+  private void replaceExtended(Inode inode, Map<String, String> present) throws FileException {
+    for (Map.Entry<String, String> each : present.entrySet()) {
+      if (!each.getValue().equals(extended.get(each.getKey()))) {
+        inode.removeAttribute(each.getKey());
+      }
+    }
+    for (Map.Entry<String, String> each : extended.entrySet()) {
+      try {
+        inode.setAttribute(each.getKey(), HexFormat.of().parseHex(each.getValue()));
+      } catch (FileException e) {
+        String name = FileException.shown(each.getKey());
+        throw new FileException(
+            "this file system cannot store its attribute " + name + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /** Names the first thing in which an inode differs; empty if there is none. */
+  private String difference(Status now, Map<String, String> extendedNow) {
+    if (now.user() != user || now.group() != group) {
+      return "owner %d:%d (found: %d:%d)".formatted(user, group, now.user(), now.group());
+    }
+    if (now.mode() != mode) {
+      return "mode %o (found: %o)".formatted(mode, now.mode());
+    }
+    if (!now.modified().equals(modified)) {
+      return "time %s (found: %s)".formatted(modified, now.modified());
+    }
+    return extendedNow.equals(extended) ? "" : "extended attributes";
+  }
+}

@@ -1,0 +1,142 @@
+package io.skep.agent.copy;
+
+import io.skep.agent.copy.Kernel.Call;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An open directory. Each method takes one name in it, and follows no symbolic link. */
+final class Directory implements AutoCloseable {
+  private static final long AT_FDCWD = -100;
+  private static final long AT_REMOVEDIR = 0x200;
+  private static final long O_RDWR = 2;
+  private static final long O_CREAT_EXCL = 0xc0;
+  private static final long O_DIRECTORY = Kernel.ARM ? 0x4000 : 0x10000;
+  private static final long O_NOFOLLOW = Kernel.ARM ? 0x8000 : 0x20000;
+  private static final long O_PATH = 0x200000;
+  private static final int OWNER_ONLY = 0x1c0;
+  private static final int OWNER_WRITES = 0x180;
+  private static final int NAMES_AT_ONCE = 16 * 1024;
+
+  private final Kernel kernel;
+  private final Inode self;
+
+  private Directory(Kernel kernel, long descriptor) {
+    this.kernel = kernel;
+    this.self = new Inode(kernel, descriptor, true);
+  }
+
+  /** Opens the root of a tree. The directories above it must be such that only root can change. */
+  static Directory open(Kernel kernel, Path path) throws IOException {
+    byte[] bytes = path.toString().getBytes(StandardCharsets.UTF_8);
+    long name = kernel.text(new String(bytes, StandardCharsets.ISO_8859_1));
+    try {
+      long flags = O_DIRECTORY | O_NOFOLLOW | Inode.QUIETLY;
+      return new Directory(kernel, kernel.call(Call.OPENAT, AT_FDCWD, name, flags));
+    } catch (FileException e) {
+      throw new IOException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  Inode inode() {
+    return self;
+  }
+
+  /** Returns null if the name is gone. */
+  @Nullable Status status(String name) throws FileException {
+    return Inode.status(kernel, self.descriptor(), name);
+  }
+
+  /** Opens a subdirectory; returns null if the name is gone or is something else. */
+  @Nullable Directory enter(String name) throws FileException {
+    long opened = open(name, O_DIRECTORY);
+    return opened == -Kernel.ENOENT || opened == -Kernel.ENOTDIR || opened == -Kernel.ELOOP
+        ? null
+        : new Directory(kernel, Kernel.checked(Call.OPENAT, opened));
+  }
+
+  /**
+   * Takes hold of an inode without opening it, which could block or set off a device. Returns null
+   * if the name is gone.
+   */
+  @Nullable Inode hold(String name) throws FileException {
+    long held = open(name, O_PATH);
+    return held == -Kernel.ENOENT
+        ? null
+        : new Inode(kernel, Kernel.checked(Call.OPENAT, held), false);
+  }
+
+  /** Creates and opens a regular file, which must not exist. */
+  Inode createFile(String name) throws FileException {
+    return new Inode(kernel, Kernel.checked(Call.OPENAT, open(name, O_RDWR | O_CREAT_EXCL)), true);
+  }
+
+  private long open(String name, long flags) {
+    long all = flags | O_NOFOLLOW | Inode.QUIETLY;
+    return kernel.attempt(Call.OPENAT, self.descriptor(), kernel.text(name), all, OWNER_WRITES, 0);
+  }
+
+  void createDirectory(String name) throws FileException {
+    kernel.call(Call.MKDIRAT, self.descriptor(), kernel.text(name), OWNER_ONLY);
+  }
+
+  void createSymbolicLink(String name, String target) throws FileException {
+    kernel.call(Call.SYMLINKAT, kernel.otherText(target), self.descriptor(), kernel.text(name));
+  }
+
+  /** Creates a FIFO, a socket or a device. */
+  void createNode(String name, int type, long device) throws FileException {
+    kernel.call(Call.MKNODAT, self.descriptor(), kernel.text(name), type | OWNER_WRITES, device, 0);
+  }
+
+  /** Gives a file of this directory another name, which must not exist. */
+  void link(String name, Directory other, String otherName) throws FileException {
+    long to = other.self.descriptor();
+    kernel.call(
+        Call.LINKAT, self.descriptor(), kernel.text(name), to, kernel.otherText(otherName), 0);
+  }
+
+  void removeFile(String name) throws FileException {
+    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.text(name), 0);
+  }
+
+  void removeEmptyDirectory(String name) throws FileException {
+    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.text(name), AT_REMOVEDIR);
+  }
+
+  /** Lets {@link #nextNames} begin again. */
+  void rewind() throws FileException {
+    kernel.call(Call.LSEEK, self.descriptor(), 0, 0);
+  }
+
+  /** Returns some more of its names, in no order; none after the last. */
+  List<String> nextNames() throws FileException {
+    List<String> names = new ArrayList<>();
+    while (names.isEmpty()) {
+      long length =
+          kernel.attempt(Call.GETDENTS, self.descriptor(), kernel.address(), NAMES_AT_ONCE, 0, 0);
+      if (length == 0 || length == -Kernel.ENOENT) {
+        break;
+      }
+      String records =
+          new String(
+              kernel.take(Kernel.checked(Call.GETDENTS, length)), StandardCharsets.ISO_8859_1);
+      // A struct linux_dirent64 has its length at offset 16, and its name at 19.
+      for (int at = 0; at < length; at += kernel.buffer().getShort(at + 16)) {
+        String name = records.substring(at + 19, records.indexOf(0, at + 19));
+        if (!name.equals(".") && !name.equals("..")) {
+          names.add(name);
+        }
+      }
+    }
+    return names;
+  }
+
+  @Override
+  public void close() {
+    self.close();
+  }
+}

@@ -1,0 +1,191 @@
+package io.skep.agent.copy;
+
+import io.skep.agent.copy.Kernel.Call;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of any type, whatever becomes of its names.
+ *
+ * @param isOpen false if the descriptor only refers to it. Most calls then reach it through {@code
+ *     /proc}, which leads to the inode itself, also if that is a symbolic link.
+ */
+record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoCloseable {
+  /** {@code O_NOATIME} and {@code O_CLOEXEC}. */
+  static final long QUIETLY = 0x40000 | 0x80000;
+
+  private static final long AT_FDCWD = -100;
+  private static final long AT_EMPTY_PATH = 0x1000;
+  private static final long AT_NOFOLLOW_NO_AUTOMOUNT = 0x100 | 0x800;
+  private static final long STATX_BASIC_STATS = 0x7ff;
+  private static final long SEEK_DATA = 3;
+  private static final long SEEK_HOLE = 4;
+  private static final long PUNCH_HOLE_KEEP_SIZE = 3;
+  private static final long START_WRITING = 2;
+  private static final long WRITE_AND_WAIT = 7;
+  private static final long FADV_DONTNEED = 4;
+
+  /** Looks at a name in a directory, or for an empty one at the descriptor; null if it is gone. */
+  static @Nullable Status status(Kernel kernel, long descriptor, String name) throws FileException {
+    long flags = AT_EMPTY_PATH | AT_NOFOLLOW_NO_AUTOMOUNT;
+    long result =
+        kernel.attempt(
+            Call.STATX, descriptor, kernel.text(name), flags, STATX_BASIC_STATS, kernel.address());
+    if (result == -Kernel.ENOENT) {
+      return null;
+    }
+    Kernel.checked(Call.STATX, result);
+    return Status.of(kernel.buffer());
+  }
+
+  Status status() throws FileException {
+    return Objects.requireNonNull(status(kernel, descriptor, ""));
+  }
+
+  /** Opens it once more; only for one that is known to be a regular file. */
+  Inode open(boolean writes) throws FileException {
+    long flags = QUIETLY | (writes ? 2 : 0);
+    return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, path(), flags), true);
+  }
+
+  private long path() {
+    return kernel.otherText("/proc/self/fd/" + descriptor);
+  }
+
+  private long target() {
+    return isOpen ? descriptor : path();
+  }
+
+  String readLink() throws FileException {
+    long length =
+        kernel.call(Call.READLINKAT, descriptor, kernel.text(""), kernel.address(), 4096, 0);
+    return new String(kernel.take(length), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Reads at most {@link Kernel#BUFFER} bytes, and returns how many; fewer only at the end. */
+  int read(long offset, byte[] into, int length) throws FileException {
+    int done = 0;
+    for (long part = 1; done < length && part > 0; done += (int) part) {
+      part =
+          kernel.call(
+              Call.PREAD, descriptor, kernel.address() + done, length - done, offset + done, 0);
+    }
+    kernel.buffer().get(0, into, 0, done);
+    return done;
+  }
+
+  /** Writes at most {@link Kernel#BUFFER} bytes. */
+  void write(long offset, byte[] bytes, int length) throws FileException {
+    kernel.buffer().put(0, bytes, 0, length);
+    for (long done = 0; done < length; ) {
+      done +=
+          kernel.call(
+              Call.PWRITE, descriptor, kernel.address() + done, length - done, offset + done, 0);
+    }
+  }
+
+  /** Returns where the next data begin; {@code Long.MAX_VALUE} if there are none. */
+  long nextData(long from) throws FileException {
+    return seek(from, SEEK_DATA);
+  }
+
+  /** Returns where the next hole or the end is; {@code Long.MAX_VALUE} behind the end. */
+  long nextHole(long from) throws FileException {
+    return seek(from, SEEK_HOLE);
+  }
+
+  private long seek(long from, long what) throws FileException {
+    long found = kernel.attempt(Call.LSEEK, descriptor, from, what, 0, 0);
+    return found == -Kernel.ENXIO ? Long.MAX_VALUE : Kernel.checked(Call.LSEEK, found);
+  }
+
+  void punchHole(long offset, long length) throws FileException {
+    kernel.call(Call.FALLOCATE, descriptor, PUNCH_HOLE_KEEP_SIZE, offset, length, 0);
+  }
+
+  void setSize(long size) throws FileException {
+    kernel.call(Call.FTRUNCATE, descriptor, size, 0);
+  }
+
+  /** Writes its dirty pages, so that the next write to one through a mapping is stamped. */
+  void writeBack() throws FileException {
+    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, WRITE_AND_WAIT, 0);
+  }
+
+  /** Lets the disk begin with its dirty pages, without waiting. */
+  void startWriting() throws FileException {
+    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, START_WRITING, 0);
+  }
+
+  /** Lets the next read come from the disk, but for pages that are still to be written. */
+  void forgetCachedPages() throws FileException {
+    kernel.call(Call.FADVISE, descriptor, 0, 0, FADV_DONTNEED, 0);
+  }
+
+  /** Puts all that was written to its file system on the disk. */
+  void syncFileSystem() throws FileException {
+    kernel.call(Call.SYNCFS, descriptor, 0, 0);
+  }
+
+  void setOwner(long user, long group) throws FileException {
+    kernel.call(Call.FCHOWNAT, descriptor, kernel.text(""), user, group, AT_EMPTY_PATH);
+  }
+
+  void setPermissions(int permissions) throws FileException {
+    if (isOpen) {
+      kernel.call(Call.FCHMOD, descriptor, permissions, 0);
+    } else {
+      kernel.call(Call.FCHMODAT, AT_FDCWD, path(), permissions);
+    }
+  }
+
+  void setTimes(Instant accessed, Instant modified) throws FileException {
+    kernel
+        .buffer()
+        .putLong(0, accessed.getEpochSecond())
+        .putLong(8, accessed.getNano())
+        .putLong(16, modified.getEpochSecond())
+        .putLong(24, modified.getNano());
+    kernel.call(
+        Call.UTIMENSAT, isOpen ? descriptor : AT_FDCWD, isOpen ? 0 : path(), kernel.address());
+  }
+
+  List<String> attributeNames() throws FileException {
+    Call call = isOpen ? Call.FLISTXATTR : Call.LISTXATTR;
+    // Asked for the names at once, the kernel would allocate the whole buffer for each file.
+    long needed = kernel.attempt(call, target(), 0, 0, 0, 0);
+    if (needed == 0 || needed == -Kernel.EOPNOTSUPP) {
+      return List.of();
+    }
+    byte[] names = kernel.take(kernel.call(call, target(), kernel.address(), Kernel.BUFFER));
+    return List.of(new String(names, StandardCharsets.ISO_8859_1).split("\0", -1)).stream()
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  /** Returns null if the attribute is gone. */
+  byte @Nullable [] attribute(String name) throws FileException {
+    Call call = isOpen ? Call.FGETXATTR : Call.GETXATTR;
+    long length =
+        kernel.attempt(call, target(), kernel.text(name), kernel.address(), Kernel.BUFFER, 0);
+    return length == -Kernel.ENODATA ? null : kernel.take(Kernel.checked(call, length));
+  }
+
+  void setAttribute(String name, byte[] value) throws FileException {
+    kernel.buffer().put(0, value);
+    Call call = isOpen ? Call.FSETXATTR : Call.SETXATTR;
+    kernel.call(call, target(), kernel.text(name), kernel.address(), value.length, 0);
+  }
+
+  void removeAttribute(String name) throws FileException {
+    kernel.call(isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR, target(), kernel.text(name), 0);
+  }
+
+  @Override
+  public void close() {
+    var _ = kernel.attempt(Call.CLOSE, descriptor, 0, 0, 0, 0);
+  }
+}

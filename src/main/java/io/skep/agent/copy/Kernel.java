@@ -1,0 +1,198 @@
+package io.skep.agent.copy;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.skep.model.CLibrary;
+import java.io.InterruptedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+
+/**
+ * Makes the system calls for files from one thread, and owns their memory. Java's own calls know
+ * neither names that are not text, nor paths longer than 4096 bytes, holes or devices.
+ */
+final class Kernel implements AutoCloseable {
+  static final int ENOENT = 2;
+  static final int ENXIO = 6;
+  static final int ENOTDIR = 20;
+  static final int ELOOP = 40;
+  static final int ENODATA = 61;
+  static final int EOPNOTSUPP = 95;
+
+  /** The size of {@link #buffer}, which is also the kernel's limit for an extended attribute. */
+  static final int BUFFER = 64 * 1024;
+
+  static final boolean ARM = System.getProperty("os.arch", "").equals("aarch64");
+
+  private static final int EINTR = 4;
+  private static final int TEXT = 8192;
+  private static final MethodHandle SYSCALL = link();
+  private static final MethodHandle STRERROR = CLibrary.function("strerror", ADDRESS, JAVA_INT);
+  private static final long ERRNO =
+      Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+
+  /** The calls, with their numbers on x86-64 and on arm64. */
+  enum Call {
+    CLOSE(3, 57),
+    LSEEK(8, 62),
+    PREAD(17, 67),
+    PWRITE(18, 68),
+    FTRUNCATE(77, 46),
+    FCHMOD(91, 52),
+    FSTATFS(138, 44),
+    SETXATTR(188, 5),
+    FSETXATTR(190, 7),
+    GETXATTR(191, 8),
+    FGETXATTR(193, 10),
+    LISTXATTR(194, 11),
+    FLISTXATTR(196, 13),
+    REMOVEXATTR(197, 14),
+    FREMOVEXATTR(199, 16),
+    GETDENTS(217, 61),
+    FADVISE(221, 223),
+    OPENAT(257, 56),
+    MKDIRAT(258, 34),
+    MKNODAT(259, 33),
+    FCHOWNAT(260, 54),
+    UNLINKAT(263, 35),
+    LINKAT(265, 37),
+    SYMLINKAT(266, 36),
+    READLINKAT(267, 78),
+    FCHMODAT(268, 53),
+    SYNC_FILE_RANGE(277, 84),
+    UTIMENSAT(280, 88),
+    FALLOCATE(285, 47),
+    SYNCFS(306, 267),
+    STATX(332, 291);
+
+    private final long number;
+
+    Call(long amd64, long arm64) {
+      this.number = ARM ? arm64 : amd64;
+    }
+  }
+
+  private final Arena arena = Arena.ofConfined();
+  private final MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+  private final MemorySegment memory = arena.allocate(BUFFER + 2 * TEXT, 4096);
+  private final ByteBuffer bytes = memory.asByteBuffer().order(ByteOrder.nativeOrder());
+
+  Kernel() throws FileException {
+    String architecture = System.getProperty("os.arch", "");
+    if (!ARM && !architecture.equals("amd64")) {
+      arena.close();
+      throw new FileException("architecture: " + architecture + " (expected: amd64 or aarch64)");
+    }
+  }
+
+  /** Ends work that nobody wants any more; no system call notices an interrupt. */
+  static void stopIfInterrupted() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the copy was called off");
+    }
+  }
+
+  /** The memory at {@link #address}, for the input or output of one call. */
+  ByteBuffer buffer() {
+    return bytes;
+  }
+
+  long address() {
+    return memory.address();
+  }
+
+  /** Returns the address of a C string, which is valid until this method is called again. */
+  long text(String text) {
+    return put(BUFFER, text);
+  }
+
+  /** Like {@link #text}, for calls that take two. */
+  long otherText(String text) {
+    return put(BUFFER + TEXT, text);
+  }
+
+  private long put(int at, String text) {
+    if (text.length() >= TEXT) {
+      throw new IllegalArgumentException("a name of " + text.length() + " bytes");
+    }
+    bytes.put(at, text.getBytes(StandardCharsets.ISO_8859_1)).put(at + text.length(), (byte) 0);
+    return memory.address() + at;
+  }
+
+  /** Returns a copy of the first bytes of the buffer. */
+  byte[] take(long length) {
+    byte[] copy = new byte[(int) length];
+    bytes.get(0, copy);
+    return copy;
+  }
+
+  long call(Call call, long a, long b, long c) throws FileException {
+    return call(call, a, b, c, 0, 0);
+  }
+
+  /** Makes a call that must succeed. */
+  long call(Call call, long a, long b, long c, long d, long e) throws FileException {
+    return checked(call, attempt(call, a, b, c, d, e));
+  }
+
+  /** Makes a call, and returns its result or the negated number of its error. */
+  long attempt(Call call, long a, long b, long c, long d, long e) {
+    try {
+      while (true) {
+        long result = (long) SYSCALL.invokeExact(state, call.number, a, b, c, d, e);
+        int errno = result < 0 ? state.get(JAVA_INT, ERRNO) : 0;
+        if (errno != EINTR || call == Call.CLOSE) {
+          return result < 0 ? -errno : result;
+        }
+      }
+    } catch (Throwable failure) {
+      throw new IllegalStateException("cannot call the kernel", failure);
+    }
+  }
+
+  /** Returns the result of {@link #attempt}, or throws its error. */
+  static long checked(Call call, long result) throws FileException {
+    if (result < 0) {
+      String name = call.name().toLowerCase(Locale.ROOT);
+      throw new FileException(words((int) -result) + " (" + name + ")", (int) -result);
+    }
+    return result;
+  }
+
+  @SuppressWarnings("restricted") // the launcher enables native access
+  private static String words(int errno) {
+    try {
+      return ((MemorySegment) STRERROR.invokeExact(errno)).reinterpret(TEXT).getString(0);
+    } catch (Throwable failure) {
+      throw new IllegalStateException("cannot call the C library", failure);
+    }
+  }
+
+  @SuppressWarnings("restricted")
+  private static MethodHandle link() {
+    MemoryLayout[] words = new MemoryLayout[6];
+    Arrays.fill(words, JAVA_LONG);
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow("syscall"),
+        FunctionDescriptor.of(JAVA_LONG, words),
+        Linker.Option.firstVariadicArg(1),
+        Linker.Option.captureCallState("errno"));
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

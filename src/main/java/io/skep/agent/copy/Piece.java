@@ -1,0 +1,64 @@
+package io.skep.agent.copy;
+
+import io.skep.agent.crypto.Sha256;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of a file between two multiples of 64 KiB, or as much of that as no hole interrupts.
+ * Holes have no pieces, so they cost nothing however large they are.
+ */
+final class Piece {
+  static final int LARGEST = Kernel.BUFFER;
+
+  final long offset;
+  final int length;
+  private final byte[] hash;
+
+  private Piece(long offset, int length, byte[] hash) {
+    this.offset = offset;
+    this.length = length;
+    this.hash = hash;
+  }
+
+  static Piece of(long offset, byte[] bytes, int length, Sha256 hasher) {
+    hasher.update(bytes, 0, length);
+    return new Piece(offset, length, hasher.digest());
+  }
+
+  long end() {
+    return offset + length;
+  }
+
+  boolean isSameAs(@Nullable Piece other) {
+    return other != null
+        && offset == other.offset
+        && length == other.length
+        && Arrays.equals(hash, other.hash);
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeInt(length);
+    out.writeLong(offset);
+    out.write(hash);
+  }
+
+  /** Ends the list of a file's pieces. */
+  static void writeEnd(DataOutputStream out) throws IOException {
+    out.writeInt(0);
+  }
+
+  /** Returns null at the end of a list. */
+  static @Nullable Piece read(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    if (length < 0 || length > LARGEST) {
+      throw Wire.unexpected("a piece of " + length + " bytes");
+    }
+    return length == 0
+        ? null
+        : new Piece(in.readLong(), length, Wire.readBytes(in, Sha256.LENGTH, Sha256.LENGTH));
+  }
+}

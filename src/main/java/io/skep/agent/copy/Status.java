@@ -1,0 +1,81 @@
+package io.skep.agent.copy;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+
+/**
+ * What the kernel tells about an inode.
+ *
+ * @param mode its type and permissions
+ * @param allocated the bytes that it takes on the disk
+ * @param device the number of the device that it stands for, as {@code mknod} takes it
+ * @param fileSystem the number of the device that it is on
+ * @param isMount whether it is the root of a mount; kernels before 5.8 do not tell
+ */
+record Status(
+    int mode,
+    long user,
+    long group,
+    long links,
+    long inode,
+    long size,
+    long allocated,
+    Instant accessed,
+    Instant modified,
+    Instant changed,
+    long device,
+    long fileSystem,
+    boolean isMount) {
+  static final int TYPE = 0xf000;
+  static final int DIRECTORY = 0x4000;
+  static final int REGULAR = 0x8000;
+  static final int SYMBOLIC_LINK = 0xa000;
+  static final int PERMISSIONS = 0xfff;
+
+  private static final long ATTR_MOUNT_ROOT = 0x2000;
+
+  /** Reads a {@code struct statx}. */
+  static Status of(ByteBuffer statx) {
+    return new Status(
+        Short.toUnsignedInt(statx.getShort(28)),
+        Integer.toUnsignedLong(statx.getInt(20)),
+        Integer.toUnsignedLong(statx.getInt(24)),
+        Integer.toUnsignedLong(statx.getInt(16)),
+        statx.getLong(32),
+        statx.getLong(40),
+        statx.getLong(48) * 512,
+        time(statx, 64),
+        time(statx, 112),
+        time(statx, 96),
+        device(statx, 128),
+        device(statx, 136),
+        (statx.getLong(8) & ATTR_MOUNT_ROOT) != 0);
+  }
+
+  private static Instant time(ByteBuffer statx, int at) {
+    return Wire.time(statx.getLong(at), statx.getInt(at + Long.BYTES));
+  }
+
+  private static long device(ByteBuffer statx, int at) {
+    long major = statx.getInt(at);
+    long minor = statx.getInt(at + Integer.BYTES);
+    return (minor & 0xff) | (major << 8) | ((minor & ~0xffL) << 12);
+  }
+
+  int type() {
+    return mode & TYPE;
+  }
+
+  boolean isDirectory() {
+    return type() == DIRECTORY;
+  }
+
+  boolean isRegular() {
+    return type() == REGULAR;
+  }
+
+  /** Whether both describe one inode, with no change between them that the kernel has stamped. */
+  boolean isUnchangedSince(Status earlier) {
+    return inode == earlier.inode && size == earlier.size && changed.equals(earlier.changed);
+  }
+}

@@ -1,0 +1,129 @@
+package io.skep.agent.copy;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+/**
+ * The form of a pass.
+ *
+ * <p>The sender names its last pass. If the receiver does not remember that one, it answers with a
+ * {@link Description} of its copy. Then come the {@link Step}s, in the order of the tree, and the
+ * receiver confirms the last one when all is on its disk.
+ */
+final class Wire {
+  private static final int LONGEST_NAME = 255;
+  private static final int LONGEST_TEXT = 4095;
+
+  /** What the receiver does next. A name is one in the directory that it has entered last. */
+  enum Step {
+    /** Name, and whether to create that directory. */
+    ENTER('e'),
+    /** The directory's attributes, and its {@link Checksum}. That of the root ends the pass. */
+    LEAVE('l'),
+    /** Name; with all that is below it. */
+    REMOVE('r'),
+    /** Name, and the number of a file in the pool that gets this name too. */
+    LINK('k'),
+    /** Name, and the number under which the pool gets that file. */
+    POOL('p'),
+    /** Name, and whether to create that regular file; then its changes, up to {@link #CLOSE}. */
+    OPEN('o'),
+    /** A {@link Piece}, and its bytes. */
+    WRITE('w'),
+    /** Offset and length. */
+    PUNCH('h'),
+    /** Size and attributes. */
+    CLOSE('c'),
+    /** Name, whether to create that file of another type, link target, device and attributes. */
+    NODE('n');
+
+    private static final Step[] ALL = values();
+
+    private final char code;
+
+    Step(char code) {
+      this.code = code;
+    }
+
+    void write(DataOutputStream out) throws IOException {
+      out.write(code);
+    }
+
+    void write(DataOutputStream out, String name) throws IOException {
+      out.write(code);
+      writeText(out, name);
+    }
+
+    static Step read(DataInputStream in) throws IOException {
+      int code = in.readUnsignedByte();
+      for (Step step : ALL) {
+        if (step.code == code) {
+          return step;
+        }
+      }
+      throw unexpected("the step " + code);
+    }
+  }
+
+  private Wire() {}
+
+  static IOException unexpected(String what) {
+    return new IOException("the other node has sent " + what + ", which has no place in a copy");
+  }
+
+  static void writeText(DataOutputStream out, String text) throws IOException {
+    out.writeShort(text.length());
+    out.write(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  static String readText(DataInputStream in) throws IOException {
+    String text =
+        new String(
+            readBytes(in, in.readUnsignedShort(), LONGEST_TEXT), StandardCharsets.ISO_8859_1);
+    if (text.indexOf(0) >= 0) {
+      throw unexpected("the text " + FileException.shown(text));
+    }
+    return text;
+  }
+
+  /** Reads a name that cannot lead out of its directory. */
+  static String readName(DataInputStream in) throws IOException {
+    String name = readText(in);
+    if (name.isEmpty()
+        || name.length() > LONGEST_NAME
+        || name.indexOf('/') >= 0
+        || name.equals(".")
+        || name.equals("..")) {
+      throw unexpected("the name \"" + FileException.shown(name) + "\"");
+    }
+    return name;
+  }
+
+  static byte[] readBytes(DataInputStream in, int length, int most) throws IOException {
+    if (length < 0 || length > most) {
+      throw unexpected("a length of " + length);
+    }
+    byte[] bytes = new byte[length];
+    in.readFully(bytes);
+    return bytes;
+  }
+
+  static void writeTime(DataOutputStream out, Instant time) throws IOException {
+    out.writeLong(time.getEpochSecond());
+    out.writeInt(time.getNano());
+  }
+
+  static Instant readTime(DataInputStream in) throws IOException {
+    return time(in.readLong(), in.readInt());
+  }
+
+  /** Takes any numbers; some file systems store years that Java does not. */
+  static Instant time(long seconds, int nanos) {
+    return Instant.ofEpochSecond(
+        Math.clamp(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
+        Math.clamp(nanos, 0, 999_999_999));
+  }
+}
