@@ -4,6 +4,7 @@ import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.move.VolumeMoves;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
@@ -99,6 +100,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       UsageSampler usage,
       NodeVolumes volumes,
       NodeTransfers transfers,
+      @Nullable VolumeMoves moves,
       HostCheck hostCheck,
       Path migration,
       ActorRef<EngineMonitor.Command> monitor) {
@@ -124,6 +126,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             steps,
             volumes,
             transfers,
+            moves,
             usage,
             networks,
             migration);
@@ -138,6 +141,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    *
    * @param networks is not closed by the agent
    * @param api null if the engine cannot mount files of this host
+   * @param moves null if no volume can move to or from this agent
    * @param folder where the agent stores its tasks, used by nothing else; created if missing
    */
   public static Behavior<AgentMessage> create(
@@ -149,6 +153,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       UsageSampler usage,
       NodeVolumes volumes,
       NodeTransfers transfers,
+      @Nullable VolumeMoves moves,
       HostCheck hostCheck,
       Path folder,
       Path migration,
@@ -169,7 +174,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           Agent agent =
               new Agent(
                   context, node, settings, calls, clock, steps, store, networks, usage, volumes,
-                  transfers, hostCheck, migration, monitor);
+                  transfers, moves, hostCheck, migration, monitor);
           return StoreLoading.then(steps.load(), agent::start, calls::close);
         });
   }

@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.move.VolumeMoves;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the leader's questions to the parts of the agent that can answer. Used by the agent only.
@@ -30,6 +32,7 @@ record LeaderQuestions(
     TaskSteps steps,
     NodeVolumes volumes,
     NodeTransfers transfers,
+    @Nullable VolumeMoves moves,
     UsageSampler usage,
     ContainerNetworks networks,
     Path migration) {
@@ -39,6 +42,7 @@ record LeaderQuestions(
         switch (ask.question()) {
           case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
           case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
+          case AgentQuestion.AboutMove order when moves != null -> moves.answer(order);
           case AgentQuestion.MountVolume asked -> mount(asked);
           case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));

@@ -96,7 +96,8 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Delete what an abandoned move has staged, and take no more passes of it.
+   * Delete what an abandoned move has staged, set aside what it has adopted, and take no more
+   * passes of it.
    *
    * @param version the index of the event behind the order
    */

@@ -33,6 +33,7 @@ public final class PlainAgent {
         new UsageSampler(UsageSettings.OFF, engine::usage, clock),
         new NodeVolumes(VolumeDrivers.NONE, engine, clock),
         NodeTransfers.none(),
+        null,
         List::of,
         folder,
         folder.resolve("migration"),

@@ -24,6 +24,7 @@ import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.routes.HostRoutes;
 import io.skep.model.NodeId;
 import io.skep.model.UrlText;
@@ -56,6 +57,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
           + "\"event\":[\"die\",\"oom\",\"destroy\",\"health_status\"]}";
 
   private final EngineApi api;
+  private final VolumeStore volumes;
   private final boolean local;
   private final List<GenericResource> resources;
   private final MadeNetworks made;
@@ -86,6 +88,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     this.resources = List.copyOf(resources);
     this.local = "unix".equals(address.getScheme());
     api = new EngineApi(address);
+    volumes = new DockerVolumes(api, address);
     usage = new UsageReader(api, local);
     endings = new Endings(api);
     EngineNetworks engines = new EngineNetworks(api);
@@ -107,6 +110,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public List<EnginePlugin> plugins() {
     return PluginReader.read(api.get("/plugins", QueryString.NONE));
+  }
+
+  @Override
+  public VolumeStore volumes() {
+    return volumes;
   }
 
   @Override

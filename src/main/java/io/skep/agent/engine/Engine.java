@@ -119,6 +119,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /** Its volumes, for moving them. */
+  default VolumeStore volumes() {
+    throw EngineException.refused("its engine keeps no volumes on a disk");
+  }
+
   /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
   boolean isRemoteVolume(String name);
 

@@ -14,9 +14,11 @@ import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.NodeDescription;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ public final class InMemoryEngine implements Engine {
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
   private final Map<String, String> stuck = new HashMap<>();
+  private @Nullable MemoryVolumes volumes;
   private boolean away;
   private long made;
 
@@ -52,6 +55,27 @@ public final class InMemoryEngine implements Engine {
   public synchronized InMemoryEngine withImage(String image, Program program) {
     images.put(image, program);
     return this;
+  }
+
+  /** Gives it volumes that can move, with their files in this folder. */
+  public synchronized InMemoryEngine withVolumes(Path folder) {
+    volumes =
+        new MemoryVolumes(
+            folder,
+            name ->
+                call(
+                    Operation.LIST,
+                    name,
+                    () ->
+                        containers.values().stream()
+                            .flatMap(it -> it.user(name).stream())
+                            .toList()));
+    return this;
+  }
+
+  @Override
+  public synchronized VolumeStore volumes() {
+    return volumes == null ? Engine.super.volumes() : volumes;
   }
 
   /** Injects a fault into the next call of this kind; several faults are used in order. */

@@ -5,6 +5,8 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
@@ -131,6 +133,16 @@ final class MemoryContainer {
             .filter(mount -> "volume".equals(mount.type()) && !mount.readOnly())
             .flatMap(mount -> Stream.ofNullable(mount.source()))
             .collect(Collectors.toSet()));
+  }
+
+  /** Returns it as a user of a volume, if it mounts that. */
+  Optional<VolumeSurvey.User> user(String volume) {
+    String task = request.labels().getOrDefault(TaskLabels.TASK_ID, "");
+    boolean writes = summary().writableVolumes().contains(volume);
+    return Objects.requireNonNullElse(request.spec().mounts(), List.<Mount>of()).stream()
+        .filter(mount -> volume.equals(mount.source()))
+        .findAny()
+        .map(_ -> new VolumeSurvey.User(request.name(), task, phase == Phase.RUNNING, writes));
   }
 
   ContainerView view() {

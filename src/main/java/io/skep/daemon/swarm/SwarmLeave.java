@@ -126,6 +126,7 @@ final class SwarmLeave {
                   new NodeVolumes(
                       VolumeDrivers.NONE, around.options().containers(), around.clock()),
                   NodeTransfers.none(),
+                  null,
                   List::of,
                   around.folder().resolve("agent"),
                   around.migration(),

@@ -5,6 +5,7 @@ import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.move.VolumeMoves;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.NodeTransfers;
@@ -86,7 +87,8 @@ public final class SwarmNode implements AutoCloseable {
       this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
       ControlClient client =
           ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
-      List<Carrier<?>> carriers = List.of();
+      VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
+      List<Carrier<?>> carriers = List.of(moves);
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(
@@ -98,6 +100,7 @@ public final class SwarmNode implements AutoCloseable {
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
                   volumes,
                   new NodeTransfers(client::relay, carriers),
+                  moves,
                   hostCheck,
                   daemon.folder().resolve("agent"),
                   daemon.migration(),

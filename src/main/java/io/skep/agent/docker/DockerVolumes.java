@@ -1,0 +1,98 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.engine.VolumeStore;
+import io.skep.model.inventory.VolumeSurvey;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The volumes of the Docker Engine at an address. */
+record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
+  @Override
+  public Path folder() {
+    if (!"unix".equals(address.getScheme())) {
+      throw EngineException.refused("its engine is not reached over a unix socket");
+    }
+    JsonNode info = api.get("/info", QueryString.NONE);
+    if (info.path("SecurityOptions").toString().contains("name=rootless")) {
+      throw EngineException.refused("its engine is rootless");
+    }
+    String folder = info.path("DockerRootDir").asText() + "/volumes";
+    return EngineFiles.find(address.getPath(), folder, "metadata.db")
+        .orElseThrow(() -> EngineException.refused("its daemon cannot reach " + folder));
+  }
+
+  @Override
+  public Optional<Volume> find(String name) {
+    return api.find("/volumes/" + name)
+        .map(
+            volume ->
+                new Volume(
+                    volume.path("Driver").asText(),
+                    texts(volume.path("Options")),
+                    texts(volume.path("Labels"))));
+  }
+
+  private static Map<String, String> texts(JsonNode object) {
+    Map<String, String> texts = new TreeMap<>();
+    object.properties().forEach(each -> texts.put(each.getKey(), each.getValue().asText()));
+    return texts;
+  }
+
+  @Override
+  public void create(String name, Map<String, String> options, Map<String, String> labels) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("Name", name).put("Driver", "local");
+    options.forEach(body.putObject("DriverOpts")::put);
+    labels.forEach(body.putObject("Labels")::put);
+    api.post("/volumes/create", QueryString.NONE, body);
+  }
+
+  @Override
+  public void removeIfUnused(String name) {
+    try {
+      api.delete("/volumes/" + name, QueryString.NONE);
+    } catch (EngineException e) {
+      if (e.kind() != EngineException.Kind.CONFLICT && e.kind() != EngineException.Kind.NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
+    String folder = api.get("/info", QueryString.NONE).path("DockerRootDir").asText() + "/volumes/";
+    JsonNode containers = api.get("/containers/json", QueryString.of("all", 1));
+    Map<String, List<VolumeSurvey.User>> users = new TreeMap<>();
+    for (String name : names) {
+      List<VolumeSurvey.User> found = new ArrayList<>();
+      for (JsonNode container : containers) {
+        List<JsonNode> mounts =
+            container.path("Mounts").valueStream().filter(it -> is(it, name, folder)).toList();
+        if (!mounts.isEmpty()) {
+          found.add(
+              new VolumeSurvey.User(
+                  ContainerReader.named(container).name(),
+                  container.path("Labels").path(TaskLabels.TASK_ID).asText(),
+                  container.path("State").asText().matches("running|paused|restarting"),
+                  mounts.stream().anyMatch(mount -> mount.path("RW").asBoolean())));
+        }
+      }
+      users.put(name, found);
+    }
+    return users;
+  }
+
+  /** A bind mount of a volume's directory writes to it as well. */
+  private static boolean is(JsonNode mount, String name, String folder) {
+    return mount.path("Name").asText().equals(name)
+        || (mount.path("Source").asText() + "/").startsWith(folder + name + "/");
+  }
+}

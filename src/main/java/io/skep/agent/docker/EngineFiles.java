@@ -1,0 +1,98 @@
+package io.skep.agent.docker;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import io.skep.model.CLibrary;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds a directory of the engine. The daemon's unit mounts it read-only and its container hides
+ * it, so the way leads through the root of the process that listens on the engine's socket: the
+ * engine, or systemd for it.
+ */
+final class EngineFiles {
+  private static final int AF_UNIX = 1;
+  private static final int STREAM_NONBLOCK_CLOEXEC = 1 | 0x800 | 0x80000;
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_PEERCRED = 17;
+  private static final int SOCKADDR_UN = 110;
+  private static final int MOST_LINKS = 40;
+  private static final MethodHandle SOCKET =
+      CLibrary.function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+  private static final MethodHandle CONNECT =
+      CLibrary.function("connect", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle GETSOCKOPT =
+      CLibrary.function("getsockopt", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS);
+  private static final MethodHandle CLOSE = CLibrary.function("close", JAVA_INT, JAVA_INT);
+
+  private EngineFiles() {}
+
+  /**
+   * Returns a path without symbolic links below that root, or else below this process's own.
+   *
+   * @param proof the name of a file that the directory has
+   */
+  static Optional<Path> find(String socket, String directory, String proof) {
+    return Stream.of(Path.of("/proc/" + listener(socket) + "/root"), Path.of("/"))
+        .flatMap(root -> below(root, Path.of(directory)).stream())
+        .filter(found -> Files.exists(found.resolve(proof)))
+        .findFirst();
+  }
+
+  /** The kernel would follow an absolute link from this process's root. */
+  static Optional<Path> below(Path root, Path absolute) {
+    Path path = absolute;
+    int links = 0;
+    for (int length = 1; length <= path.getNameCount(); length++) {
+      Path start = Path.of("/").resolve(path.subpath(0, length)).normalize();
+      Path here = Path.of(root.toString(), start.toString());
+      if (start.getNameCount() > 0 && Files.isSymbolicLink(here)) {
+        try {
+          Path rest =
+              length < path.getNameCount()
+                  ? path.subpath(length, path.getNameCount())
+                  : Path.of("");
+          path = start.resolveSibling(Files.readSymbolicLink(here)).resolve(rest);
+        } catch (IOException e) {
+          return Optional.empty();
+        }
+        if (++links > MOST_LINKS) {
+          return Optional.empty();
+        }
+        length = 0;
+      }
+    }
+    return Optional.of(Path.of(root.toString(), path.normalize().toString()));
+  }
+
+  /** Returns the id of the process; 0 if it is not known, or in another namespace. */
+  private static int listener(String socket) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment address = arena.allocate(SOCKADDR_UN + 4L * socket.length(), Short.BYTES);
+      address.set(JAVA_SHORT, 0, (short) AF_UNIX);
+      address.setString(Short.BYTES, socket);
+      MemorySegment credentials = arena.allocate(JAVA_INT, 3);
+      MemorySegment length = arena.allocateFrom(JAVA_INT, (int) credentials.byteSize());
+      int descriptor = (int) SOCKET.invokeExact(AF_UNIX, STREAM_NONBLOCK_CLOEXEC, 0);
+      boolean isKnown =
+          (int) CONNECT.invokeExact(descriptor, address, SOCKADDR_UN) == 0
+              && (int)
+                      GETSOCKOPT.invokeExact(
+                          descriptor, SOL_SOCKET, SO_PEERCRED, credentials, length)
+                  == 0;
+      var _ = (int) CLOSE.invokeExact(descriptor);
+      return isKnown ? credentials.get(JAVA_INT, 0) : 0;
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the C library", e);
+    }
+  }
+}

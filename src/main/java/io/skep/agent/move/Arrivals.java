@@ -1,0 +1,182 @@
+package io.skep.agent.move;
+
+import io.skep.agent.copy.TreeReceiver;
+import io.skep.agent.copy.Trees;
+import io.skep.agent.move.MoveLedger.Arrival;
+import io.skep.agent.move.MoveLedger.End;
+import io.skep.agent.move.MoveLedger.Outcome;
+import io.skep.agent.transfer.Link;
+import io.skep.files.Directories;
+import io.skep.protocol.AgentQuestion.AdoptVolumes;
+import io.skep.protocol.AgentQuestion.DiscardVolumes;
+import io.skep.protocol.VolumeCargo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The receiver's part of moves. Blocks; the caller allows one call at a time for each move. */
+final class Arrivals {
+  private static final String NO_COPY = "the node has no complete copy from this move";
+
+  private final MoveLedger ledger;
+
+  /** By move, and by the copy's path, which changes when the engine restarts. */
+  private final Map<String, Map<Path, TreeReceiver>> receivers = new ConcurrentHashMap<>();
+
+  Arrivals(MoveLedger ledger) {
+    this.ledger = ledger;
+  }
+
+  /**
+   * Takes a pass. A leader may already count on a complete copy, so only a later event lets a pass
+   * change it; a repetition of the last pass merely compares.
+   */
+  void receive(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
+    Staging staging = new Staging(host, cargo.move());
+    Staging.State state = staging.state().orElse(new Staging.State(-1, false, Map.of()));
+    boolean compares = state.complete() && state.version() == cargo.version();
+    if (ledger.end(cargo.move()).isPresent()) {
+      throw new Refusal("the move has ended");
+    }
+    if (cargo.version() < state.version() || (compares && !cargo.last())) {
+      throw new Refusal("a later pass has taken its place");
+    }
+    for (String name : cargo.volumes()) {
+      host.findMovable(name);
+      if (state.complete() && Files.notExists(staging.copy(name))) {
+        throw new Refusal("the copies are getting their names already");
+      }
+    }
+    if (cargo.version() > state.version()) {
+      staging.create();
+      staging.write(new Staging.State(cargo.version(), false, Map.of()));
+    }
+    PassMessages.write(link, host.confinement());
+    Map<String, Map<String, String>> labels =
+        PassMessages.read(link, PassMessages.Offer.class).labels();
+    if (compares && !labels.equals(state.labels())) {
+      throw new Refusal("a volume was removed or made since the last pass");
+    }
+    for (String name : new TreeSet<>(cargo.volumes())) {
+      try {
+        if (labels.containsKey(name)) {
+          receiveTree(staging, name, link, compares);
+        } else if (!compares) {
+          // An empty directory stands for a volume that the sender lacks.
+          Trees.delete(staging.pool(name));
+          Trees.delete(staging.copy(name));
+          Directories.sync(Directories.parent(Files.createDirectories(staging.copy(name))));
+        }
+      } catch (IOException e) {
+        throw PassMessages.about(name, e);
+      }
+    }
+    PassMessages.read(link, Boolean.class);
+    if (cargo.last()) {
+      staging.write(new Staging.State(cargo.version(), true, labels));
+      ledger.passed(cargo.volumes(), cargo.version());
+    }
+    PassMessages.write(link, true);
+  }
+
+  private void receiveTree(Staging staging, String name, Link link, boolean compares)
+      throws IOException {
+    Path scratch = ledger.folder();
+    TreeReceiver receiver =
+        receivers
+            .computeIfAbsent(staging.move(), _ -> new HashMap<>())
+            .computeIfAbsent(
+                staging.copy(name), copy -> new TreeReceiver(copy, staging.pool(name), scratch));
+    if (compares) {
+      receiver.compare(link.in(), link.out());
+    } else {
+      receiver.receive(link.in(), link.out());
+    }
+  }
+
+  /** Returns the names of what was set aside. No other order may change names meanwhile. */
+  Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
+    Staging staging = new Staging(host, order.move());
+    receivers.remove(order.move());
+    End end = ledger.end(order.move()).orElse(null);
+    if (end == null) {
+      Staging.State state =
+          staging.state().filter(Staging.State::complete).orElseThrow(() -> new Refusal(NO_COPY));
+      if (order.version() < state.version()) {
+        throw new Refusal("a later pass has taken the place of this order");
+      }
+      Map<String, String> names = new TreeMap<>();
+      for (String name : order.volumes()) {
+        adopt(staging, state, name, order).ifPresent(aside -> names.put(name, aside));
+      }
+      end = new End(Outcome.ADOPTED, names);
+      ledger.ended(order.move(), end);
+    }
+    if (end.outcome() != Outcome.ADOPTED) {
+      throw new Refusal("the move has ended without a copy on this node");
+    }
+    staging.delete();
+    return end.setAside();
+  }
+
+  /** The rename at the end is the one step by which a repetition knows that this is done. */
+  private Optional<String> adopt(
+      Staging staging, Staging.State state, String name, AdoptVolumes order) throws IOException {
+    HostVolumes host = staging.host();
+    if (Files.notExists(staging.copy(name))) {
+      Arrival arrival = ledger.arrivals().get(name);
+      if (arrival == null || !arrival.move().equals(order.move())) {
+        throw new Refusal(NO_COPY + " of the volume " + name);
+      }
+      return host.lastAside(name, "replaced", order.move());
+    }
+    if (ledger.hasArrivedAfter(name, order.version())) {
+      throw new Refusal("a later move has brought the volume " + name + " to this node");
+    }
+    host.requireNoRunning(List.of(name), _ -> true);
+    Trees.delete(staging.pool(name));
+    Optional<String> aside = host.setAside(name, "replaced", order.move());
+    ledger.arrived(name, new Arrival(order.move(), order.version()));
+    Map<String, String> labels = state.labels().get(name);
+    if (labels == null) {
+      Files.delete(staging.copy(name));
+    } else {
+      host.create(name, Map.of(), labels);
+      host.fill(name, staging.copy(name));
+    }
+    return aside;
+  }
+
+  /**
+   * Takes the real names from the copies that an abandoned move has adopted, and returns their new
+   * ones. They are kept, as somebody may have written to them. No other order may change names
+   * meanwhile.
+   */
+  Map<String, String> abandon(HostVolumes host, DiscardVolumes order) throws IOException {
+    receivers.remove(order.move());
+    Optional<End> end = ledger.end(order.move());
+    if (end.isPresent() && end.get().outcome() != Outcome.ADOPTED) {
+      return end.get().setAside();
+    }
+    Map<String, String> names = new TreeMap<>();
+    for (Map.Entry<String, Arrival> each : ledger.arrivals().entrySet()) {
+      String name = each.getKey();
+      if (each.getValue().move().equals(order.move())) {
+        if (each.getValue().version() > order.version()) {
+          throw new Refusal("a later event has given the copies their names");
+        }
+        host.requireNoRunning(List.of(name), _ -> true);
+        host.setAside(name, "abandoned", order.move()).ifPresent(aside -> names.put(name, aside));
+      }
+    }
+    ledger.ended(order.move(), new End(Outcome.DISCARDED, names));
+    return names;
+  }
+}

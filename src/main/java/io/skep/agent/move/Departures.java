@@ -1,0 +1,155 @@
+package io.skep.agent.move;
+
+import io.skep.agent.copy.Owners;
+import io.skep.agent.copy.TreeSender;
+import io.skep.agent.copy.Trees;
+import io.skep.agent.engine.Confinement;
+import io.skep.agent.transfer.Link;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.protocol.AgentQuestion.SetVolumesAside;
+import io.skep.protocol.VolumeCargo;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sender's part of moves. Thread-safe; blocks. */
+final class Departures {
+  private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
+
+  /** A sender is not told that a move was abandoned, so it forgets one that has rested so long. */
+  private static final long KEPT_MINUTES = 60;
+
+  /** What the last pass of a move has left for the next. */
+  private static final class Memory {
+    final Map<String, TreeSender> senders = new HashMap<>();
+    long bytes;
+  }
+
+  private final MoveLedger ledger;
+
+  /** A running pass has taken its memory out, so a second one of its move begins without. */
+  private final Map<String, Memory> resting = new ConcurrentHashMap<>();
+
+  Departures(MoveLedger ledger) {
+    this.ledger = ledger;
+  }
+
+  void send(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
+    Memory memory = new Memory();
+    Memory earlier = resting.remove(cargo.move());
+    if (earlier != null) {
+      memory.senders.putAll(earlier.senders);
+      memory.bytes = earlier.bytes;
+    }
+    try {
+      requireAtRest(host, cargo);
+      sendTrees(host, cargo, link, memory);
+      requireAtRest(host, cargo);
+      PassMessages.write(link, true);
+      PassMessages.read(link, Boolean.class);
+      if (cargo.last()) {
+        ledger.passed(cargo.volumes(), cargo.version());
+      }
+    } finally {
+      free(resting.put(cargo.move(), memory));
+      CompletableFuture.delayedExecutor(KEPT_MINUTES, TimeUnit.MINUTES)
+          .execute(() -> free(resting.remove(cargo.move(), memory) ? memory : null));
+    }
+  }
+
+  private static void requireAtRest(HostVolumes host, VolumeCargo cargo) throws IOException {
+    if (cargo.last()) {
+      host.requireNoRunning(cargo.volumes(), VolumeSurvey.User::writable);
+    }
+  }
+
+  private void sendTrees(HostVolumes host, VolumeCargo cargo, Link link, Memory memory)
+      throws IOException {
+    Map<String, Map<String, String>> labels = new TreeMap<>();
+    for (String name : cargo.volumes()) {
+      host.findMovable(name)
+          .filter(_ -> host.hasDirectory(name))
+          .ifPresent(volume -> labels.put(name, volume.labels()));
+    }
+    Owners owners =
+        OwnerShift.between(host.confinement(), PassMessages.read(link, Confinement.class));
+    PassMessages.write(link, new PassMessages.Offer(labels));
+    long total = memory.bytes > 0 ? memory.bytes : measure(host, List.copyOf(labels.keySet()));
+    long[] done = {0};
+    for (String name : labels.keySet()) {
+      // The kernel stamps files by the host's clock, whatever clock the daemon has been given.
+      TreeSender fresh = new TreeSender(ledger.folder(), InstantSource.system());
+      TreeSender.Pass pass =
+          new TreeSender.Pass(
+              host.data(name),
+              cargo.last(),
+              owners,
+              bytes -> {
+                done[0] += bytes;
+                link.progress(done[0], Math.max(done[0], total));
+              });
+      try {
+        memory.senders.computeIfAbsent(name, _ -> fresh).send(pass, link.in(), link.out());
+      } catch (IOException e) {
+        throw PassMessages.about(name, e);
+      }
+    }
+    memory.bytes = done[0];
+    link.progress(done[0], done[0]);
+  }
+
+  private static long measure(HostVolumes host, List<String> names) throws IOException {
+    long bytes = 0;
+    for (String name : names) {
+      try {
+        bytes += Trees.measure(host.data(name)).bytes();
+      } catch (IOException e) {
+        throw PassMessages.about(name, e);
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the new names. The caller lets one order at a time change the names of volumes. */
+  Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
+    free(resting.remove(order.move()));
+    Optional<MoveLedger.End> end = ledger.end(order.move());
+    if (end.isPresent()) {
+      if (end.get().outcome() == MoveLedger.Outcome.ADOPTED) {
+        throw new Refusal("the move has brought the volumes to this node");
+      }
+      if (end.get().outcome() == MoveLedger.Outcome.SET_ASIDE) {
+        return end.get().setAside();
+      }
+    }
+    Map<String, String> names = new TreeMap<>();
+    for (String name : order.volumes()) {
+      if (!ledger.hasArrivedAfter(name, order.version())) {
+        host.requireNoRunning(List.of(name), VolumeSurvey.User::writable);
+        host.setAside(name, "moved", order.move()).ifPresent(aside -> names.put(name, aside));
+      }
+    }
+    ledger.ended(order.move(), new MoveLedger.End(MoveLedger.Outcome.SET_ASIDE, names));
+    return names;
+  }
+
+  private static void free(@Nullable Memory memory) {
+    for (TreeSender sender : memory == null ? List.<TreeSender>of() : memory.senders.values()) {
+      try {
+        sender.close();
+      } catch (IOException e) {
+        LOG.warn("cannot free the list of a volume's files: {}", e.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.skep.agent.move;
+
+import io.skep.agent.copy.Trees;
+import io.skep.agent.engine.Confinement;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.VolumeStore;
+import io.skep.files.Directories;
+import io.skep.model.display.PlainText;
+import io.skep.model.inventory.VolumeSurvey;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+
+/** The engine's volumes with their directories, for the length of one order or pass. Blocks. */
+final class HostVolumes {
+  /** On a volume that a move has made: the move's id. */
+  static final String MOVE = "io.skep.move";
+
+  /** On such a volume: what it holds, in one word. */
+  static final String KIND = "io.skep.move.kind";
+
+  /** On a volume that was set aside: the name that it had. */
+  static final String ORIGINAL = "io.skep.move.volume";
+
+  private static final String DATA = "_data";
+  private static final int LONGEST_NAME = 255;
+  private static final int MOST_VOLUMES = 1_000;
+  private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+  private final Engine engine;
+  private final EngineCalls calls;
+  private final Path folder;
+
+  /** Fails with the reason if this node cannot move volumes. */
+  HostVolumes(Engine engine, EngineCalls calls) throws IOException {
+    this.engine = engine;
+    this.calls = calls;
+    this.folder = call(() -> engine.volumes().folder());
+  }
+
+  /** Refuses an order whose id or names could lead out of the engine's folder. */
+  static void requireValid(String move, List<String> names) throws Refusal {
+    if (!move.matches("[a-zA-Z0-9]{1,64}")) {
+      throw new Refusal(
+          "move: " + PlainText.quoted(move) + " (expected: 1 to 64 letters and digits)");
+    }
+    if (names.size() > MOST_VOLUMES) {
+      throw new Refusal("volumes: " + names.size() + " (expected: <= " + MOST_VOLUMES + ")");
+    }
+    for (String name : names) {
+      if (!isLocalName(name)) {
+        throw new Refusal(
+            "volume: " + PlainText.quoted(name) + " (expected: the name of a local volume)");
+      }
+    }
+  }
+
+  static boolean isLocalName(String name) {
+    return name.length() <= LONGEST_NAME && name.matches("[a-zA-Z0-9][\\w.-]*");
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  Path data(String name) {
+    return folder.resolve(name).resolve(DATA);
+  }
+
+  /** Whether it has its directory; a crash while it was set aside leaves it without. */
+  boolean hasDirectory(String name) {
+    return !Files.notExists(data(name), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  boolean isEmpty(String name) throws IOException {
+    return !hasDirectory(name) || Trees.isEmpty(data(name));
+  }
+
+  Confinement confinement() throws IOException {
+    return call(engine::confinement);
+  }
+
+  Optional<VolumeStore.Volume> find(String name) throws IOException {
+    return call(() -> engine.volumes().find(name));
+  }
+
+  void create(String name, Map<String, String> options, Map<String, String> labels)
+      throws IOException {
+    call(
+        () -> {
+          engine.volumes().create(name, options, labels);
+          return name;
+        });
+  }
+
+  void removeIfUnused(String name) throws IOException {
+    call(
+        () -> {
+          engine.volumes().removeIfUnused(name);
+          return name;
+        });
+  }
+
+  Map<String, List<VolumeSurvey.User>> users(List<String> names) throws IOException {
+    return call(() -> engine.volumes().users(names));
+  }
+
+  /** Fails if such a container runs with one of the volumes. */
+  void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> such) throws IOException {
+    for (Map.Entry<String, List<VolumeSurvey.User>> volume : users(names).entrySet()) {
+      for (VolumeSurvey.User user : volume.getValue()) {
+        if (user.running() && such.test(user)) {
+          throw new IOException(
+              "the container " + user.container() + " runs with the volume " + volume.getKey());
+        }
+      }
+    }
+  }
+
+  /** Says why a volume can neither move nor be replaced; empty if it can. */
+  String obstacle(String name, VolumeStore.Volume volume) throws IOException {
+    if (!volume.driver().equals("local")) {
+      return "it has the driver " + PlainText.line(volume.driver());
+    }
+    if (!volume.options().isEmpty()) {
+      // Their values can hold the password of a file server.
+      String keys = String.join(", ", volume.options().keySet().stream().sorted().toList());
+      return "it has driver options (" + PlainText.line(keys) + ")";
+    }
+    Path directory = folder.resolve(name);
+    if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+      return "its directory is missing";
+    }
+    for (Path each : hasDirectory(name) ? List.of(directory, data(name)) : List.of(directory)) {
+      if (Files.isSymbolicLink(each) || !Trees.isOnMountOf(each, folder)) {
+        return "its directory is a link to another place, a mount or a subvolume";
+      }
+    }
+    return "";
+  }
+
+  /** Returns the volume if it exists, and fails if it can neither move nor be replaced. */
+  Optional<VolumeStore.Volume> findMovable(String name) throws IOException {
+    Optional<VolumeStore.Volume> volume = find(name);
+    String obstacle = volume.isEmpty() ? "" : obstacle(name, volume.get());
+    if (!obstacle.isEmpty()) {
+      throw new IOException("volume " + name + ": " + obstacle);
+    }
+    return volume;
+  }
+
+  /**
+   * Gives a volume's files to a new volume, and removes it, or leaves it empty if containers still
+   * refer to it. The new one has none of its labels, so no tool takes it for the original.
+   *
+   * @param kind one word for what the files are
+   * @return the name under which this move has set files of the volume aside, now or earlier
+   */
+  Optional<String> setAside(String name, String kind, String move) throws IOException {
+    if (findMovable(name).isPresent()) {
+      if (!isEmpty(name)) {
+        String aside = asideName(name, kind, move, countAside(name, kind, move) + 1);
+        create(aside, Map.of(), Map.of(MOVE, move, KIND, kind, ORIGINAL, name));
+        findMovable(aside);
+        fill(aside, data(name));
+      }
+      restoreDirectory(name);
+      removeIfUnused(name);
+    }
+    return lastAside(name, kind, move);
+  }
+
+  /** Returns what {@link #setAside} has returned, without changing anything. */
+  Optional<String> lastAside(String name, String kind, String move) throws IOException {
+    int count = countAside(name, kind, move);
+    return count == 0 ? Optional.empty() : Optional.of(asideName(name, kind, move, count));
+  }
+
+  /** There is more than one if somebody has filled the volume again before a repetition. */
+  private int countAside(String name, String kind, String move) throws IOException {
+    int count = 0;
+    while (!isEmpty(asideName(name, kind, move, count + 1))) {
+      count++;
+    }
+    return count;
+  }
+
+  private static String asideName(String name, String kind, String move, int number) {
+    String suffix = "." + kind + "-" + move + (number > 1 ? "-" + number : "");
+    return name.substring(0, Math.min(name.length(), LONGEST_NAME - suffix.length())) + suffix;
+  }
+
+  /** Makes a directory that of an empty volume, in one step. Fails if the volume has files. */
+  void fill(String name, Path directory) throws IOException {
+    Directories.sync(folder);
+    Directories.move(directory, data(name));
+  }
+
+  private void restoreDirectory(String name) throws IOException {
+    if (!hasDirectory(name)) {
+      Path made = Files.createDirectory(data(name));
+      Confinement ids = confinement();
+      if (ids.users().onHost(0) != 0) {
+        Files.setAttribute(made, "unix:uid", ids.users().onHost(0));
+        Files.setAttribute(made, "unix:gid", ids.groups().onHost(0));
+      }
+    }
+  }
+
+  private <T> T call(Callable<T> call) throws IOException {
+    CompletableFuture<T> result = calls.run(DEADLINE, call);
+    try {
+      return result.get();
+    } catch (InterruptedException e) {
+      result.cancel(true);
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the work was called off");
+    } catch (ExecutionException e) {
+      throw new IOException(
+          e.getCause() instanceof EngineException refused ? refused.words() : "" + e.getCause(),
+          e.getCause());
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.skep.agent.move;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.transfer.Carrier;
+import io.skep.agent.transfer.Link;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestion.AdoptVolumes;
+import io.skep.protocol.AgentQuestion.DiscardVolumes;
+import io.skep.protocol.AgentQuestion.SetVolumesAside;
+import io.skep.protocol.AgentQuestion.SurveyVolumes;
+import io.skep.protocol.VolumeCargo;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/** Carries out the leader's orders and passes for moves of local volumes. Thread-safe. */
+public final class VolumeMoves implements Carrier<VolumeCargo> {
+  private static final int MOST_ORDERS = 16;
+  private static final String BUSY = "the node is still at work on an earlier step of the move";
+
+  private final Engine engine;
+  private final EngineCalls calls;
+  private final Departures departures;
+  private final Arrivals arrivals;
+  private final Semaphore orders = new Semaphore(MOST_ORDERS);
+
+  /** The moves whose staged copies a thread is working on. */
+  private final Set<String> busy = ConcurrentHashMap.newKeySet();
+
+  /** Held while volumes change their names, as two moves can be about one volume. */
+  private final Object naming = new Object();
+
+  /**
+   * Creates those of a node.
+   *
+   * @param folder for its records and scratch files; made when it is first needed
+   */
+  public VolumeMoves(Engine engine, EngineCalls calls, Path folder) {
+    this.engine = engine;
+    this.calls = calls;
+    MoveLedger ledger = new MoveLedger(folder.resolve("ledger.json"));
+    this.departures = new Departures(ledger);
+    this.arrivals = new Arrivals(ledger);
+  }
+
+  @Override
+  public Class<VolumeCargo> kind() {
+    return VolumeCargo.class;
+  }
+
+  @Override
+  public void send(VolumeCargo cargo, Link link) throws IOException {
+    HostVolumes.requireValid(cargo.move(), cargo.volumes());
+    departures.send(new HostVolumes(engine, calls), cargo, link);
+  }
+
+  @Override
+  public void receive(VolumeCargo cargo, Link link) throws IOException {
+    alone(
+        cargo.move(),
+        cargo.volumes(),
+        host -> {
+          arrivals.receive(host, cargo, link);
+          return Map.of();
+        });
+  }
+
+  /**
+   * Does not block. A walk through a volume would hold up other virtual threads, so it uses none.
+   */
+  public CompletableFuture<AgentAnswer> answer(AgentQuestion.AboutMove question) {
+    if (!orders.tryAcquire()) {
+      return CompletableFuture.completedFuture(
+          new AgentAnswer.Unable("the node is at work on " + MOST_ORDERS + " other orders"));
+    }
+    return CompletableFuture.supplyAsync(
+            () -> answerNow(question), Thread.ofPlatform().daemon().name("skep-volumes")::start)
+        .whenComplete((_, _) -> orders.release());
+  }
+
+  private AgentAnswer answerNow(AgentQuestion.AboutMove question) {
+    try {
+      return switch (question) {
+        case SurveyVolumes asked -> survey(asked);
+        case AdoptVolumes order ->
+            changed(alone(order.move(), order.volumes(), host -> adopt(host, order)));
+        case SetVolumesAside order ->
+            changed(alone(order.move(), order.volumes(), host -> setAside(host, order)));
+        case DiscardVolumes order ->
+            changed(alone(order.move(), List.of(), host -> discard(host, order)));
+      };
+    } catch (Refusal e) {
+      return new AgentAnswer.VolumesChanged(String.valueOf(e.getMessage()), Map.of());
+    } catch (IOException e) {
+      // The message of Java's own errors for files can be a bare path.
+      return new AgentAnswer.Unable(
+          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static AgentAnswer changed(Map<String, String> setAside) {
+    return new AgentAnswer.VolumesChanged("", setAside);
+  }
+
+  private AgentAnswer survey(SurveyVolumes asked) throws IOException {
+    HostVolumes host;
+    try {
+      host = new HostVolumes(engine, calls);
+    } catch (IOException e) {
+      if (e.getCause() instanceof EngineException cause && cause.isTemporary()) {
+        throw e;
+      }
+      return new AgentAnswer.Surveyed(Surveys.obstructed(asked, String.valueOf(e.getMessage())));
+    }
+    return new AgentAnswer.Surveyed(Surveys.of(host, asked));
+  }
+
+  private Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
+    synchronized (naming) {
+      return arrivals.adopt(host, order);
+    }
+  }
+
+  private Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
+    synchronized (naming) {
+      return departures.setAside(host, order);
+    }
+  }
+
+  private Map<String, String> discard(HostVolumes host, DiscardVolumes order) throws IOException {
+    Map<String, String> names;
+    synchronized (naming) {
+      names = arrivals.abandon(host, order);
+    }
+    new Staging(host, order.move()).delete();
+    return names;
+  }
+
+  /** A step of a move; returns the names of what it has set aside. */
+  private interface Work {
+    Map<String, String> on(HostVolumes host) throws IOException;
+  }
+
+  private Map<String, String> alone(String move, List<String> volumes, Work work)
+      throws IOException {
+    HostVolumes.requireValid(move, volumes);
+    if (!busy.add(move)) {
+      throw new IOException(BUSY);
+    }
+    try {
+      return work.on(new HostVolumes(engine, calls));
+    } finally {
+      busy.remove(move);
+    }
+  }
+}
