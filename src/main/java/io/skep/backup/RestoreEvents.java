@@ -14,6 +14,8 @@ import io.skep.entity.cluster.RootChange;
 import io.skep.entity.cluster.RootRotation;
 import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
 import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveDecider;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.JoinNode;
@@ -45,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The events that a restore appends to the past. Its branch of the log begins with them. */
@@ -99,6 +102,18 @@ final class RestoreEvents {
           all.get(id).orElseThrow(),
           new CancelDeployment("the swarm was restored", false));
     }
+  }
+
+  /** Ends the moves that were under way. */
+  void forgetMoves() {
+    new TreeMap<>(past.view().shared().moves().underWay())
+        .forEach(
+            (id, move) ->
+                commands.execute(
+                    EntityKind.MOVE.persistenceId(id.value()),
+                    new MoveDecider(id.value()),
+                    move.value(),
+                    new MoveCommand.ForgetMove()));
   }
 
   /**

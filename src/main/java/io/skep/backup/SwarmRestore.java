@@ -197,6 +197,7 @@ public final class SwarmRestore {
       stopped = appended.stopWebhooks();
     }
     appended.stopDeployments();
+    appended.forgetMoves();
     appended.suspendVolumes();
     appended.replaceNodes(state, request.drain());
     try (EventTarget target =

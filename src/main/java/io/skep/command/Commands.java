@@ -5,6 +5,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
@@ -18,6 +19,7 @@ import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
+import io.skep.model.MoveId;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
@@ -83,6 +85,9 @@ public interface Commands {
 
   /** Sends a command to a deployment. Refuses its start while the stack has another under way. */
   CompletionStage<CommandResult> deployment(DeploymentId id, DeploymentCommand command, Meta meta);
+
+  /** Sends a command to a move. Refuses its start while another one has one of its volumes. */
+  CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta);
 
   /**
    * Sends a command to an API request that has an idempotency key.

@@ -10,6 +10,7 @@ import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
 import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.move.MoveDecider;
 import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.node.NodeDecider;
 import io.skep.entity.refusal.CommandRefused;
@@ -69,6 +70,7 @@ final class EntityActors {
                       Optional.ofNullable(
                           view.shared().subscriptions().get(new SubscriptionId(id)))));
       case DEPLOYMENT -> EventSourcedEntity.create(pid, new DeploymentDecider(id));
+      case MOVE -> EventSourcedEntity.create(pid, new MoveDecider(id));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
       case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());

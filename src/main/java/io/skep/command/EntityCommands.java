@@ -4,6 +4,7 @@ import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.FormatRules;
 import io.skep.command.admission.ManagerRules;
+import io.skep.command.admission.MoveRules;
 import io.skep.command.admission.NetworkRules;
 import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
@@ -16,6 +17,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.ObserveContainer;
@@ -35,6 +37,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.Meta;
+import io.skep.model.MoveId;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.Rejection;
@@ -248,6 +251,11 @@ public final class EntityCommands implements Commands {
   @Override
   public long acknowledged(SubscriptionId id) {
     return acknowledgements.highest(id);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta) {
+    return jointly(MoveRules.of(id, command), EntityKind.MOVE, id.value(), command, meta);
   }
 
   @Override

@@ -132,6 +132,7 @@ public final class NetworkFeed {
             VOLUME,
             SUBSCRIPTION,
             DEPLOYMENT,
+            MOVE,
             REQUEST,
             REFUSAL,
             ACCESS,

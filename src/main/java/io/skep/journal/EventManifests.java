@@ -5,6 +5,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
@@ -179,6 +180,17 @@ final class EventManifests {
               entry(DeploymentEvent.DeploymentFailed.class, "deployment-failed", 1),
               entry(DeploymentEvent.DeploymentAbandoned.class, "deployment-abandoned", 1),
               entry(DeploymentEvent.DeploymentEnded.class, "deployment-ended", 1));
+      case MOVE ->
+          Stream.of(
+              entry(MoveEvent.MoveStarted.class, "move-started", 1),
+              entry(MoveEvent.DataCopied.class, "data-copied", 1),
+              entry(MoveEvent.CopyVerified.class, "copy-verified", 1),
+              entry(MoveEvent.DataMoved.class, "data-moved", 1),
+              entry(MoveEvent.OldCopyKept.class, "old-copy-kept", 1),
+              entry(MoveEvent.DrainBegun.class, "drain-begun", 1),
+              entry(MoveEvent.MoveAbandoned.class, "move-abandoned", 1),
+              entry(MoveEvent.CopyDiscarded.class, "copy-discarded", 1),
+              entry(MoveEvent.MoveForgotten.class, "move-forgotten", 1));
       case REQUEST ->
           Stream.of(
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),

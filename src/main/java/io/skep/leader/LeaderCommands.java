@@ -6,6 +6,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
@@ -19,6 +20,7 @@ import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
+import io.skep.model.MoveId;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
@@ -113,6 +115,11 @@ public final class LeaderCommands implements Commands {
   public CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta) {
     return lead(commands -> commands.subscription(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta) {
+    return lead(commands -> commands.move(id, command, meta));
   }
 
   @Override

@@ -33,6 +33,8 @@ public enum EntityKind {
   SUBSCRIPTION("subscription"),
   /** One change of a whole stack. */
   DEPLOYMENT("deployment"),
+  /** A move of local volumes from one node to others. */
+  MOVE("move"),
   /** A request with an {@code Idempotency-Key}. */
   REQUEST("request"),
   /** A command that was refused. */

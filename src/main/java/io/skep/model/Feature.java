@@ -66,6 +66,7 @@ public enum Feature {
   TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An earlier leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),
+  DATA_MOVES(4, "moving a local volume"),
   START_AFTER(4, "label io.skep.start-after"),
   MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
 

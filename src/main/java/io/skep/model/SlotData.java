@@ -1,5 +1,6 @@
 package io.skep.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
    * @param writer the index of the event that created the last task that used it
    * @param restored whether a rollback that is not complete has made it the home again
    * @param earlier the last few nodes that were its home before, and so have an older copy
+   * @param movedFrom the ids and names of the nodes from which moves have brought it here
    */
   public record Home(
       String source,
@@ -38,12 +40,20 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       String address,
       long writer,
       boolean restored,
-      List<NodeId> earlier) {
+      List<NodeId> earlier,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> movedFrom) {
     private static final int MOST_EARLIER = 4;
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public Home {
       earlier = List.copyOf(earlier);
+      movedFrom = movedFrom == null ? List.of() : List.copyOf(movedFrom);
+    }
+
+    /** Creates the first home of a volume. */
+    public Home(
+        String source, String volume, NodeId node, String hostname, String address, long writer) {
+      this(source, volume, node, hostname, address, writer, false, List.of(), List.of());
     }
 
     /** Whether only a label says so: no task of the slot has run with the volume yet. */
@@ -57,7 +67,8 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
     }
 
     private Home with(long index, boolean isRestored) {
-      return new Home(source, volume, node, hostname, address, index, isRestored, earlier);
+      return new Home(
+          source, volume, node, hostname, address, index, isRestored, earlier, movedFrom);
     }
 
     /** Returns this home as the successor of another one of its volume. */
@@ -75,7 +86,8 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           address,
           writer,
           old.restored && old.node.equals(node),
-          others);
+          others,
+          old.node.equals(node) ? old.movedFrom : List.of());
     }
   }
 

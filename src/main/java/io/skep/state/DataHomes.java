@@ -251,14 +251,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             task.slot() == 0 ? id.value() : Long.toString(task.slot()));
     String address = Objects.requireNonNullElse(node.status().address(), "");
     return new SlotData.Home(
-        source,
-        expanded(source, context),
-        id,
-        hostname,
-        address,
-        entry.createdIndex(),
-        false,
-        List.of());
+        source, expanded(source, context), id, hostname, address, entry.createdIndex());
   }
 
   private static String expanded(String source, TaskContext context) {

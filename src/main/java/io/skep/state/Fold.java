@@ -7,6 +7,7 @@ import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeDecider;
@@ -73,6 +74,7 @@ final class Fold {
       case VOLUME -> Volumes.apply(view, logged, (VolumeEvent) event);
       case DEPLOYMENT ->
           view.shared().deployments().with(logged, (DeploymentEvent) event).in(view, logged);
+      case MOVE -> Moves.apply(view, logged, (MoveEvent) event);
       case HISTORY -> horizon(view, logged, (HistoryRemoved) event);
       case ACCESS ->
           view.withPolicy(

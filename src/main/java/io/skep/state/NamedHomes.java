@@ -47,7 +47,7 @@ public final class NamedHomes {
                 List<SlotData.Home> homes =
                     Stream.concat(
                             data.homes().stream(),
-                            sources.stream().map(source -> home(view, source, host)))
+                            sources.stream().map(source -> home(view, source, moved(known, host))))
                         .toList();
                 slots.put(slot, new SlotData(homes, null, data.used()));
               }
@@ -71,6 +71,16 @@ public final class NamedHomes {
         .map(host -> home(view, "", host));
   }
 
+  /** Returns the host that has what the service had on the named one, as new slots share it. */
+  private static String moved(Map<Long, SlotData> slots, String host) {
+    return slots.values().stream()
+        .flatMap(data -> data.homes().stream())
+        .filter(home -> home.movedFrom().contains(host))
+        .map(home -> home.node().value())
+        .min(String::compareTo)
+        .orElse(host);
+  }
+
   /** A host name stands in for the id, as the host may not have joined yet. */
   private static SlotData.Home home(SwarmView view, String source, String host) {
     NodeId id = new NodeId(host);
@@ -79,6 +89,6 @@ public final class NamedHomes {
             .map(node -> node.value().description())
             .map(description -> description.hostname())
             .orElse(host);
-    return new SlotData.Home(source, source, id, hostname, "", 0, false, List.of());
+    return new SlotData.Home(source, source, id, hostname, "", 0);
   }
 }

@@ -32,7 +32,8 @@ public record SharedObjects(
     PMap<SubscriptionId, Versioned<Subscription>> subscriptions,
     DataHomes homes,
     Deployments deployments,
-    Volumes volumes) {
+    Volumes volumes,
+    Moves moves) {
   /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
@@ -45,7 +46,8 @@ public record SharedObjects(
           HashTreePMap.empty(),
           DataHomes.NONE,
           Deployments.NONE,
-          Volumes.NONE);
+          Volumes.NONE,
+          Moves.NONE);
 
   /**
    * Returns the id of the object with this kind (secret, config, network, subscription) and exact
@@ -66,7 +68,7 @@ public record SharedObjects(
               .map(each -> each.value().name());
       case VOLUME -> volumes.get(new VolumeId(id)).map(Volume::name);
       case DEPLOYMENT -> deployments.get(new DeploymentId(id)).map(each -> each.spec().stack());
-      case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case SWARM, NODE, SERVICE, TASK, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
   }
@@ -100,7 +102,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withConfigs(
@@ -115,7 +118,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withNetworks(
@@ -130,7 +134,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withAddresses(AddressAllocations next) {
@@ -144,7 +149,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withNodeNumbers(NodeNumbers next) {
@@ -158,7 +164,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withSubscriptions(
@@ -173,7 +180,8 @@ public record SharedObjects(
         next,
         homes,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withHomes(DataHomes next) {
@@ -187,7 +195,8 @@ public record SharedObjects(
         subscriptions,
         next,
         deployments,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withDeployments(Deployments next) {
@@ -201,7 +210,8 @@ public record SharedObjects(
         subscriptions,
         homes,
         next,
-        volumes);
+        volumes,
+        moves);
   }
 
   SharedObjects withVolumes(Volumes next) {
@@ -215,6 +225,22 @@ public record SharedObjects(
         subscriptions,
         homes,
         deployments,
+        next,
+        moves);
+  }
+
+  SharedObjects withMoves(Moves next) {
+    return new SharedObjects(
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments,
+        volumes,
         next);
   }
 }

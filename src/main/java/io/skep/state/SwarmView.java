@@ -153,7 +153,7 @@ public record SwarmView(
       case VOLUME -> !shared.volumes().all().containsKey(new VolumeId(id));
       case DEPLOYMENT -> !shared.deployments().underWay().containsKey(new DeploymentId(id));
       case REQUEST -> true;
-      case SWARM, NODE, SUBSCRIPTION, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
+      case SWARM, NODE, SUBSCRIPTION, MOVE, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
 

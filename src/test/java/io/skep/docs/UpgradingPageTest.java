@@ -71,6 +71,7 @@ final class UpgradingPageTest {
       case TASK_PROBES -> "node-failures.md";
       case MIGRATION -> "migrating.md";
       case DATA_HOSTS, START_AFTER -> "volumes.md#data-that-are-there-already";
+      case DATA_MOVES -> "volumes.md#move-data-to-another-node";
     };
   }
 }

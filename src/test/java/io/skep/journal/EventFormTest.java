@@ -14,6 +14,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
@@ -68,6 +69,8 @@ final class EventFormTest {
                 ServiceEvent.class,
                 TaskEvent.class,
                 DeploymentEvent.class,
+                MoveEvent.class,
+                MoveEvent.Step.class,
                 RequestEvent.class,
                 SecretEvent.class,
                 ConfigEvent.class,
@@ -75,7 +78,8 @@ final class EventFormTest {
                 VolumeEvent.class,
                 SubscriptionEvent.class,
                 AccessEvent.class)
-            .flatMap(events -> Arrays.stream(events.getPermittedSubclasses())),
+            .flatMap(events -> Arrays.stream(events.getPermittedSubclasses()))
+            .filter(Class::isRecord),
         Stream.of(CommandRefused.class, HistoryRemoved.class, ContainerEntered.class));
   }
 

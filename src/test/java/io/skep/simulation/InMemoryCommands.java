@@ -4,6 +4,7 @@ import io.skep.command.Commands;
 import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.ManagerRules;
+import io.skep.command.admission.MoveRules;
 import io.skep.command.admission.NetworkRules;
 import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
@@ -23,6 +24,8 @@ import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigDecider;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveDecider;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.node.Node;
@@ -48,6 +51,7 @@ import io.skep.model.ConfigId;
 import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
+import io.skep.model.MoveId;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.Recorded;
@@ -169,6 +173,13 @@ public class InMemoryCommands implements Commands {
   @Override
   public long acknowledged(SubscriptionId id) {
     return 0;
+  }
+
+  @Override
+  public CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta) {
+    return judged(
+        MoveRules.of(id, command),
+        () -> decide("move|" + id, new MoveDecider(id.value()), command, meta));
   }
 
   @Override

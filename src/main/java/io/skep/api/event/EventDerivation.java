@@ -73,6 +73,7 @@ final class EventDerivation {
           VOLUME,
           SUBSCRIPTION,
           DEPLOYMENT,
+          MOVE,
           REQUEST,
           REFUSAL,
           ACCESS,

@@ -11,6 +11,7 @@ import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
@@ -139,6 +140,7 @@ public record EventSummary(
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
       case DeploymentEvent event -> DeploymentSummary.of(by, after, logged.id(), event);
+      case MoveEvent event -> MoveSummary.of(by, after, logged.id(), event);
       case VolumeEvent event ->
           VolumeSummary.of(
               by, shared(before, after, logged), before, new VolumeId(logged.id()), event);

@@ -80,7 +80,7 @@ public final class HistoryReader {
   private static boolean isOfState(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case SWARM, NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME -> true;
-      case SUBSCRIPTION, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
+      case SUBSCRIPTION, DEPLOYMENT, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
 

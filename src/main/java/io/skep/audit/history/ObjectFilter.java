@@ -2,6 +2,8 @@ package io.skep.audit.history;
 
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestServed;
@@ -138,6 +140,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
           isId(served.service())
               || (isService ? served.isOfService(wanted) : served.concerns(wanted));
       case CommandRefused refused -> isRefusal(refused);
+      case MoveEvent.MoveStarted started -> isId(first.id()) || concerns(started.spec());
       case TaskCreated created when isService ->
           OneOff.ownerName(created.serviceName()).equals(wanted)
               || isId(OneOff.owner(created.serviceId()).value());
@@ -147,6 +150,21 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
       case Object any ->
           isId(first.id()) || (!wanted.isEmpty() && wanted.equals(PastObjects.name(any)));
     };
+  }
+
+  /** A move belongs to its services, and to its slots, volumes and nodes. */
+  private boolean concerns(MoveSpec move) {
+    Predicate<MoveSpec.Host> isNode =
+        host -> host.hostname().equals(wanted) || isId(host.id().value());
+    return move.parts().stream()
+        .anyMatch(
+            part ->
+                part.uses().stream().anyMatch(use -> use.service().equals(wanted))
+                    || (!isService
+                        && (part.slotNames().contains(wanted)
+                            || part.volumes().contains(wanted)
+                            || isNode.test(part.to())
+                            || isNode.test(move.from()))));
   }
 
   /** Clients name the object of a command by its name or by its id. */

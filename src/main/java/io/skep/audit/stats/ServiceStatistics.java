@@ -105,6 +105,7 @@ public final class ServiceStatistics {
           VOLUME,
           SUBSCRIPTION,
           DEPLOYMENT,
+          MOVE,
           REQUEST,
           REFUSAL,
           ACCESS,

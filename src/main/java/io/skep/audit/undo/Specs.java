@@ -39,7 +39,17 @@ record Specs(SwarmView view) {
       case CONFIG -> held(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
       case NETWORK ->
           held(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
-      case TASK, VOLUME, SUBSCRIPTION, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case TASK,
+          VOLUME,
+          SUBSCRIPTION,
+          DEPLOYMENT,
+          MOVE,
+          REQUEST,
+          REFUSAL,
+          ACCESS,
+          EXEC,
+          HISTORY,
+          TERM ->
           Optional.empty();
     };
   }

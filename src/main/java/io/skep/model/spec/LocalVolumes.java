@@ -41,6 +41,13 @@ public final class LocalVolumes {
     return sources(spec, mount -> !mount.readOnly() && isLocal(mount));
   }
 
+  /** Returns the names of the local volumes that the task only reads, without templates. */
+  public static List<String> onlyRead(TaskSpec spec) {
+    return sources(spec, LocalVolumes::isLocal).stream()
+        .filter(source -> !source.contains("{{") && !of(spec).contains(source))
+        .toList();
+  }
+
   /**
    * Returns all that {@link DataHosts} ties to a host: also the volumes that the task only reads,
    * and the paths that it may write to. A path alone does not, as it may be on a shared file

@@ -121,6 +121,18 @@ components:
     DeploymentFailedData: { description: "A deployment has failed, or was cancelled." }
     DeploymentAbandonedData: { description: A user has stopped a deployment without a rollback. }
     DeploymentEndedData: { description: A deployment has nothing left to do. }
+    MoveStartedData: { description: A user has asked to move local volumes off a node. }
+    DataCopiedData: { description: "Little of a move's part is left to copy, so its tasks stop." }
+    CopyVerifiedData: { description: The new node has an exact copy; the old node's still counts. }
+    DataMovedData:
+      description: The copy on the new node counts from now on.
+      properties:
+        replaced: { description: the names under which that node keeps what it had before }
+    OldCopyKeptData: { description: The old node keeps its copy under other names. }
+    DrainBegunData: { description: "All has moved, and the old node drains." }
+    MoveAbandonedData: { description: "A move has failed, or was cancelled." }
+    CopyDiscardedData: { description: The new node has deleted its copy of what has not moved. }
+    MoveForgottenData: { description: "A move has ended, as the swarm was restored." }
     RequestBegunData: { description: A request with an Idempotency-Key has begun. }
     RequestAnsweredData:
       description: Such a request has got the response that repetitions get too.

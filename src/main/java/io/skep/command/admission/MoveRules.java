@@ -1,0 +1,54 @@
+package io.skep.command.admission;
+
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveRejection;
+import io.skep.entity.move.MoveSpec;
+import io.skep.model.Feature;
+import io.skep.model.MoveId;
+import io.skep.model.Rejection;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that a volume on a node is part of one move at a time. */
+public final class MoveRules {
+  /** How many moves may be under way, including those that wait for a node to tidy up. */
+  static final int MOST = 200;
+
+  private MoveRules() {}
+
+  /** Returns the rule for a command to a move. */
+  public static AdmissionRule of(MoveId id, MoveCommand command) {
+    if (!(command instanceof MoveCommand.StartMove(MoveSpec spec))) {
+      return AdmissionRule.NONE;
+    }
+    return new AdmissionRule(
+        Map.of("the start of a move", id.value()),
+        view -> view.shared().moves().get(id).isPresent() ? Optional.empty() : against(view, spec));
+  }
+
+  private static Optional<Rejection> against(SwarmView view, MoveSpec spec) {
+    if (!view.allows(Feature.DATA_MOVES)) {
+      return Optional.of(Feature.DATA_MOVES.refusal());
+    }
+    Moves moves = view.shared().moves();
+    if (moves.underWay().size() >= MOST) {
+      return Optional.of(
+          new MoveRejection("moves under way: " + MOST + " (expected: fewer); see skep data ls"));
+    }
+    for (MoveSpec.Part part : spec.parts()) {
+      for (String volume : part.volumes()) {
+        Optional<MoveId> other =
+            moves
+                .claiming(spec.from().id(), volume)
+                .or(() -> moves.claiming(part.to().id(), volume));
+        if (other.isPresent()) {
+          return Optional.of(
+              new MoveRejection("volume " + volume + " is part of the move " + other.get()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

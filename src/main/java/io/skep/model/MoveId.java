@@ -1,0 +1,27 @@
+package io.skep.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Objects;
+
+/** The id of a move: 25 characters of base 36, as for Docker's objects. */
+public record MoveId(@JsonValue String value) implements Comparable<MoveId> {
+  /** Refuses an empty id. */
+  @JsonCreator
+  public MoveId {
+    Objects.requireNonNull(value, "value");
+    if (value.isEmpty()) {
+      throw new IllegalArgumentException("a move id: empty (expected: 25 characters of base 36)");
+    }
+  }
+
+  @Override
+  public int compareTo(MoveId other) {
+    return value.compareTo(other.value);
+  }
+
+  @Override
+  public String toString() {
+    return value;
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.state;
+
+import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveSpec.Host;
+import io.skep.entity.move.MoveSpec.Part;
+import io.skep.entity.move.MoveSpec.Use;
+import io.skep.model.SlotData;
+import io.skep.model.SlotData.Home;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/** Gives slots the homes that they have once a part of a move has switched. */
+record MovedHomes(Host from, Part part) {
+  /** How many of the hosts that a volume has been moved from are remembered. */
+  private static final int MOST_NAMES = 16;
+
+  /** Returns the homes after the present part of this move. */
+  static DataHomes after(DataHomes before, Move move) {
+    MovedHomes moved = new MovedHomes(move.spec().from(), move.present());
+    PMap<String, PMap<Long, SlotData>> all = before.services();
+    for (Use use : move.present().uses()) {
+      PMap<Long, SlotData> slots = all.getOrDefault(use.service(), HashTreePMap.empty());
+      all =
+          all.plus(
+              use.service(),
+              slots.plus(
+                  use.slot(), moved.with(use, slots.getOrDefault(use.slot(), SlotData.NONE))));
+    }
+    for (String service : List.copyOf(all.keySet())) {
+      Map<Long, SlotData> slots = new HashMap<>(new DataHomes(all).of(service));
+      slots.replaceAll((slot, data) -> moved.of(service, slot, data));
+      if (!slots.equals(all.get(service))) {
+        all = all.plus(service, HashTreePMap.from(slots));
+      }
+    }
+    return new DataHomes(all);
+  }
+
+  /** A slot that only reads a volume has had no home, and needs one to go with it. */
+  private SlotData with(Use use, SlotData data) {
+    Home home = new Home(use.source(), use.volume(), from.id(), from.hostname(), "", 0);
+    return data.of(List.of(use.source())).isEmpty()
+        ? new SlotData(
+            Stream.concat(data.homes().stream(), Stream.of(home)).toList(),
+            data.move(),
+            data.used())
+        : data;
+  }
+
+  /** The homes that a rollback would return to move too. */
+  private SlotData of(String service, long slot, SlotData data) {
+    List<String> sources =
+        part.uses().stream()
+            .filter(use -> use.slot() == slot && use.service().equals(service))
+            .map(Use::source)
+            .toList();
+    Function<List<Home>, List<Home>> all =
+        homes ->
+            homes.stream()
+                .map(
+                    home ->
+                        Moves.shares(home, from, part)
+                                || (sources.contains(home.source()) && isOnOldHost(home))
+                            ? moved(home)
+                            : home)
+                .toList();
+    SlotData.Move last = data.move();
+    return new SlotData(
+        all.apply(data.homes()),
+        last == null ? null : new SlotData.Move(last.index(), last.to(), all.apply(last.undo())),
+        data.used());
+  }
+
+  private boolean isOnOldHost(Home home) {
+    return home.node().equals(from.id()) || home.isOn(from.hostname(), from.address());
+  }
+
+  private Home moved(Home home) {
+    Host to = part.to();
+    return new Home(
+        home.source(),
+        home.volume(),
+        to.id(),
+        to.hostname(),
+        to.address(),
+        Math.max(1, home.writer()),
+        home.restored(),
+        home.earlier().stream().filter(node -> !node.equals(to.id())).toList(),
+        Stream.concat(home.movedFrom().stream(), Stream.of(from.id().value(), from.hostname()))
+            .distinct()
+            .limit(MOST_NAMES)
+            .toList());
+  }
+}

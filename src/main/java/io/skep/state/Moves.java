@@ -1,0 +1,152 @@
+package io.skep.state;
+
+import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveDecider;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec.Host;
+import io.skep.entity.move.MoveSpec.Part;
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData.Home;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.node.NodeDescription;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/** The moves of local volumes that have not ended, and the latest that have. */
+public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Versioned<Move>> ended) {
+  static final Moves NONE = new Moves(HashTreePMap.empty(), HashTreePMap.empty());
+
+  private static final int KEPT = 100;
+
+  public Optional<Versioned<Move>> get(MoveId id) {
+    return Optional.ofNullable(underWay.getOrDefault(id, ended.get(id)));
+  }
+
+  /** Returns the ids of all, the newest first. */
+  public List<MoveId> newest() {
+    return Stream.concat(underWay.entrySet().stream(), ended.entrySet().stream())
+        .sorted(Comparator.comparingLong(each -> -each.getValue().createdIndex()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the move that is still going to change this volume on this node. */
+  public Optional<MoveId> claiming(NodeId node, String volume) {
+    return underWay.entrySet().stream()
+        .filter(each -> each.getValue().value().claims(node, volume))
+        .map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Returns the move for which the task's slot must be without a container now. */
+  public static Optional<Versioned<Move>> stopping(SwarmView view, Task task) {
+    return view.shared().moves().underWay.values().stream()
+        .filter(entry -> entry.value().phase().stopsTasks())
+        .filter(entry -> isIn(view, entry.value(), entry.value().present(), task))
+        .min(Comparator.comparingLong(Versioned::createdIndex));
+  }
+
+  /** Returns where the data of the task's slot are still to move. */
+  public static Optional<Host> destination(SwarmView view, Task task) {
+    return view.shared().moves().underWay.values().stream()
+        .sorted(Comparator.comparingLong(Versioned::createdIndex))
+        .map(Versioned::value)
+        .flatMap(move -> move.outstanding().stream().filter(part -> isIn(view, move, part, task)))
+        .map(Part::to)
+        .findFirst();
+  }
+
+  /** Returns the nodes with a copy of one of the task's volumes that it must not use. */
+  public static List<NodeId> closed(SwarmView view, Task task) {
+    return view.shared().moves().underWay.values().stream()
+        .map(Versioned::value)
+        .filter(move -> isIn(view, move, move.present(), task) || mounts(task, move.present()))
+        .flatMap(move -> move.closed().stream())
+        .flatMap(host -> node(view, host).stream())
+        .sorted()
+        .toList();
+  }
+
+  /** Whether the task's spec names one of the volumes, wherever it runs. */
+  public static boolean mounts(Task task, Part part) {
+    return !Collections.disjoint(LocalVolumes.withHomes(task.spec()), part.volumes());
+  }
+
+  /**
+   * Whether the task's slot moves with a part: by the plan, or as it has come to share a volume.
+   */
+  public static boolean isIn(SwarmView view, Move move, Part part, Task task) {
+    return part.uses().stream()
+            .anyMatch(use -> use.slot() == task.slot() && use.service().equals(task.serviceName()))
+        || view.shared().homes().of(task).homes().stream()
+            .anyMatch(home -> shares(home, move.spec().from(), part));
+  }
+
+  static boolean shares(Home home, Host from, Part part) {
+    return home.node().equals(from.id()) && part.volumes().contains(home.volume());
+  }
+
+  /** Returns the node of a host, which has a new id if it has joined again. */
+  public static Optional<NodeId> node(SwarmView view, Host host) {
+    Optional<Node> known = view.node(host.id()).map(Versioned::value);
+    return known.filter(node -> !node.isDown()).isPresent()
+        ? Optional.of(host.id())
+        : view.nodes().entrySet().stream()
+            .filter(each -> !each.getValue().value().isDown())
+            .filter(each -> host(host.id(), each.getValue().value()).equals(host))
+            .map(Map.Entry::getKey)
+            .min(Comparator.naturalOrder())
+            .or(() -> known.map(_ -> host.id()));
+  }
+
+  /** Returns a node as a move records it. */
+  public static Host host(NodeId id, Node node) {
+    return new Host(
+        id,
+        Optional.ofNullable(node.description()).map(NodeDescription::hostname).orElse(id.value()),
+        Objects.requireNonNullElse(node.status().address(), ""));
+  }
+
+  /** Applies an event of a move. Its desired index is that of the last order to stop tasks. */
+  static SwarmView apply(SwarmView view, LoggedEvent logged, MoveEvent event) {
+    Moves known = view.shared().moves();
+    MoveId id = new MoveId(logged.id());
+    Versioned<Move> before = known.get(id).orElse(null);
+    Move after =
+        new MoveDecider(id.value())
+            .apply(before == null ? null : before.value(), event, logged.recorded().meta());
+    Versioned<Move> entry =
+        before == null
+            ? Versioned.created(after, logged.index())
+            : before.with(after, logged.index(), event instanceof MoveEvent.DataCopied);
+    Moves next =
+        after.phase().hasEnded()
+            ? new Moves(known.underWay.minus(id), bounded(known.ended.plus(id, entry)))
+            : new Moves(known.underWay.plus(id, entry), known.ended);
+    SharedObjects shared = view.shared().withMoves(next);
+    return view.withShared(
+        logged.index(),
+        event instanceof MoveEvent.DataMoved
+            ? shared.withHomes(MovedHomes.after(shared.homes(), after))
+            : shared);
+  }
+
+  private static PMap<MoveId, Versioned<Move>> bounded(PMap<MoveId, Versioned<Move>> ended) {
+    return ended.minusAll(
+        ended.entrySet().stream()
+            .sorted(Comparator.comparingLong(each -> -each.getValue().index()))
+            .skip(KEPT)
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+}
