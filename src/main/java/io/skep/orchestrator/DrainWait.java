@@ -6,6 +6,7 @@ enum DrainWait {
   REPLACEMENT("it waits for its replacement"),
   OTHERS("it waits until the service's other tasks are healthy"),
   LAST("it is the last task of its service that is known to be healthy"),
+  DATA("its data are being copied to another node"),
   UPDATE("an update is watching its slot"),
   JOB("it belongs to a job, and may finish"),
   ONE_OFF("it is a command of skep run, and may finish"),

@@ -3,6 +3,7 @@ package io.skep.orchestrator;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.state.Moves;
 import io.skep.state.NodeDrain;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Moves the tasks of a replicated service off draining nodes, in the order and at the pace of its
- * updates. One plan covers all draining nodes, so they share the parallelism.
+ * updates. One plan covers all draining nodes, so they share the parallelism. A task whose data are
+ * about to switch nodes is replaced in the same way, but at once.
  *
  * <p>No state is kept: a move under way is a {@link Handover}. When a node's deadline passes, or it
  * goes down, {@link RestartSupervisor} replaces what is left on it.
@@ -81,7 +83,8 @@ final class ReplicatedDrain {
   }
 
   private boolean isLeaving(SlotTask task) {
-    return task.task().isRunnable() && service.isDraining(task.task().nodeId());
+    return task.task().isRunnable()
+        && (service.isDraining(task.task().nodeId()) || service.stopForMove(task).isPresent());
   }
 
   /** Plans after restarts and updates, and leaves alone what they have dealt with. */
@@ -127,6 +130,12 @@ final class ReplicatedDrain {
   }
 
   private Optional<DrainWait> obstacle(SlotTasks slot, SlotTask task, Set<Long> moving) {
+    if (service.stopForMove(task).isPresent()) {
+      return Optional.empty();
+    }
+    if (Moves.destination(service.view(), task.task()).isPresent()) {
+      return Optional.of(DrainWait.DATA);
+    }
     if (!restarts.mayRestart(slot, task)) {
       return Optional.of(DrainWait.NO_RESTART);
     }
@@ -167,7 +176,9 @@ final class ReplicatedDrain {
       return;
     }
     service.keep(old, DrainWait.REPLACEMENT);
-    if (drift.isOn(next) && !drift.isOn(old)) {
+    if (service.stopForMove(old).isPresent()) {
+      stop(old, cause(old));
+    } else if (drift.isOn(next) && !drift.isOn(old)) {
       // Only the placement has changed, which no update takes up. The next plan begins again.
       stop(next, service.desiredIndex());
     } else if (!pace.runs(old)) {
@@ -238,11 +249,15 @@ final class ReplicatedDrain {
     service.draft().desire(task, TaskState.SHUTDOWN, cause);
   }
 
-  /** Returns the last change of the spec of the task's node. */
+  /** Returns the move that stops the task, else the last change of the spec of its node. */
   private long cause(SlotTask task) {
-    return Optional.ofNullable(task.task().nodeId())
-        .flatMap(service.view()::node)
-        .map(Versioned::desiredIndex)
-        .orElse(service.desiredIndex());
+    return service
+        .stopForMove(task)
+        .orElseGet(
+            () ->
+                Optional.ofNullable(task.task().nodeId())
+                    .flatMap(service.view()::node)
+                    .map(Versioned::desiredIndex)
+                    .orElse(service.desiredIndex()));
   }
 }

@@ -14,11 +14,13 @@ import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.state.Moves;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +143,17 @@ record ServiceContext(
   /** Whether the node is drained, and its tasks still have time to leave. */
   boolean isDraining(@Nullable NodeId node) {
     return isDrained(node) && !isInvalid(node);
+  }
+
+  /**
+   * Returns the index of the event by which a move of its slot's data stops the task. A later task
+   * gets no node until that is over.
+   */
+  OptionalLong stopForMove(SlotTask task) {
+    return Moves.stopping(view, task.task()).stream()
+        .mapToLong(Versioned::desiredIndex)
+        .filter(index -> index > task.entry().createdIndex())
+        .findFirst();
   }
 
   /** Leaves a task on its draining node, until the deadline at most. */

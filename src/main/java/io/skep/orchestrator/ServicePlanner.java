@@ -1,10 +1,12 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,8 +130,21 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> onNode(before, after, new NodeId(event.id()));
+      case MoveEvent _ ->
+          after.services().keySet().stream()
+              .filter(id -> mayMove(after, new MoveId(event.id()), after.services().get(id)))
+              .collect(Collectors.toSet());
       default -> Set.of();
     };
+  }
+
+  private static boolean mayMove(SwarmView view, MoveId id, @Nullable Versioned<Service> service) {
+    String name = service == null ? "" : service.value().name();
+    return !view.shared().homes().of(name).isEmpty()
+        || view.shared().moves().get(id).stream()
+            .flatMap(move -> move.value().spec().parts().stream())
+            .flatMap(part -> part.uses().stream())
+            .anyMatch(use -> use.service().equals(name));
   }
 
   /** Whether the task is part of an update that may wait for a sick node with the slot's data. */

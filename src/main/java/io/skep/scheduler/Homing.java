@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.LeftData;
@@ -13,6 +14,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ record Homing(
     VolumeUses volumes,
     Instant leadsSince,
     Instant now) {
+  static final String CLOSED = "waiting for the move of a volume that it mounts";
+
   /** What becomes of a task. */
   sealed interface Choice {}
 
@@ -56,6 +61,41 @@ record Homing(
 
   /** Returns the choice for a task; empty if its slot has no data that it mounts. */
   Optional<Choice> choose(Task task) {
+    Optional<Choice> usual = withoutMoves(task);
+    return view.shared().moves().underWay().isEmpty()
+        ? usual
+        : duringMoves(task, usual).or(() -> usual);
+  }
+
+  /** A slot whose data are to move never goes without them, and no task uses a closed copy. */
+  private Optional<Choice> duringMoves(Task task, Optional<Choice> usual) {
+    MoveSpec.Host to = Moves.destination(view, task).orElse(null);
+    boolean isFree =
+        view.service(task.serviceId())
+            .filter(service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.Freely)
+            .isPresent();
+    if (to != null
+        && (Moves.stopping(view, task).isPresent()
+            || (!isFree && usual.orElse(null) instanceof Leave))) {
+      return Optional.of(
+          new Wait(to.id(), "waiting for its data to move to " + to.hostname(), null));
+    }
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    return Moves.closed(view, task).stream()
+        .map(nodes::get)
+        .filter(Objects::nonNull)
+        .filter(
+            node ->
+                switch (usual.orElse(null)) {
+                  case Return(NodeInfo home) -> home.equals(node);
+                  case Wait _ -> false;
+                  case null, default -> pipeline.fits(node);
+                })
+        .findFirst()
+        .map(node -> new Wait(node.id(), CLOSED, null));
+  }
+
+  private Optional<Choice> withoutMoves(Task task) {
     return homes(task).stream()
         .findFirst()
         .or(() -> NamedHomes.withoutData(view, task))

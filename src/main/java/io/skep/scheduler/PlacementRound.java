@@ -9,6 +9,7 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.volume.TaskVolume;
 import io.skep.scheduler.Placements.Placed;
 import io.skep.scheduler.Placements.Waiting;
+import io.skep.state.Moves;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +60,12 @@ final class PlacementRound {
       pending.hold(id);
       wait(id, TaskStatus.NEEDS_ROOM);
     } else if (task.nodeId() != null) {
-      preassigned.add(id);
+      if (Moves.closed(homing.view(), task).contains(task.nodeId())) {
+        pending.hold(id);
+        wait(id, Homing.CLOSED);
+      } else {
+        preassigned.add(id);
+      }
     } else if (turnover.isEarly(pending.entry(id))) {
       pending.hold(id);
     } else {

@@ -97,7 +97,7 @@ public final class Scheduler {
             pending.roomMayHaveCome(); // Its slots may have given up their volumes of a group.
           }
         }
-        case VOLUME -> pending.roomMayHaveCome();
+        case VOLUME, MOVE -> pending.roomMayHaveCome();
         default -> {}
       }
     }
@@ -193,6 +193,10 @@ public final class Scheduler {
     } else {
       pending.remove(id);
     }
+  }
+
+  Map<NodeId, NodeInfo> nodes() {
+    return nodes;
   }
 
   PendingTasks pending() {

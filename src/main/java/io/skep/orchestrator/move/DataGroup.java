@@ -1,0 +1,233 @@
+package io.skep.orchestrator.move;
+
+import io.skep.entity.move.MoveSpec.Host;
+import io.skep.entity.move.MoveSpec.Use;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.SlotData;
+import io.skep.model.SlotData.Home;
+import io.skep.model.TaskId;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.scheduler.MoveTargets;
+import io.skep.scheduler.TaskGroup;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The slots of one node that share local volumes, so that none can move without the others.
+ *
+ * @param written the volumes that are a slot's home; the others are only read
+ * @param obstacle why they cannot move, as far as the view shows; empty if they can
+ */
+public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
+  /** Copies the collections. */
+  public DataGroup {
+    uses = List.copyOf(uses);
+    written = Set.copyOf(written);
+  }
+
+  /** Returns the groups of a node, in the order of their first slots. */
+  public static List<DataGroup> on(SwarmView view, NodeId node) {
+    Host host = Moves.host(node, view.node(node).orElseThrow().value());
+    List<DataGroup> all = new ArrayList<>();
+    new TreeMap<>(view.shared().homes().services())
+        .forEach(
+            (service, slots) ->
+                new TreeMap<>(slots)
+                    .forEach(
+                        (slot, data) ->
+                            data.homes().stream()
+                                .filter(home -> isOn(view, home, host))
+                                .forEach(home -> ofHome(view, service, slot, home, all))));
+    for (TaskId id : new TreeSet<>(view.tasksOn(node))) {
+      Task task = view.task(id).orElseThrow().value();
+      if (task.isRunnable() && task.slot() > 0 && !OneOff.is(task.serviceId())) {
+        for (String volume : LocalVolumes.onlyRead(task.spec())) {
+          Use use = new Use(task.serviceName(), task.slot(), volume, volume);
+          join(all, new DataGroup(List.of(use), Set.of(), ""));
+        }
+      }
+    }
+    return all.stream()
+        .filter(group -> !group.written.isEmpty())
+        .sorted(Comparator.comparing(group -> group.slotNames().getFirst()))
+        .toList();
+  }
+
+  /** Returns the node that has the volumes which a slot has used last. */
+  public static Optional<NodeId> nodeOf(SwarmView view, String service, long slot) {
+    return view.shared().homes().of(service).getOrDefault(slot, SlotData.NONE).homes().stream()
+        .findFirst()
+        .flatMap(
+            home ->
+                Moves.node(view, new Host(home.node(), home.hostname(), home.address()))
+                    .or(
+                        () ->
+                            view.nodes().keySet().stream()
+                                .filter(
+                                    id ->
+                                        isOn(
+                                            view,
+                                            home,
+                                            Moves.host(id, view.node(id).orElseThrow().value())))
+                                .min(Comparator.naturalOrder())));
+  }
+
+  private static boolean isOn(SwarmView view, Home home, Host host) {
+    return home.node().equals(host.id())
+        || (home.isOn(host.hostname(), host.address())
+            && view.node(home.node()).filter(entry -> !entry.value().isDown()).isEmpty());
+  }
+
+  private static void ofHome(
+      SwarmView view, String service, long slot, Home home, List<DataGroup> all) {
+    Optional<TaskSpec> spec = service(view, service).map(it -> it.spec().taskTemplate());
+    boolean mounted =
+        spec.filter(it -> LocalVolumes.withHomes(it).contains(home.source())).isPresent();
+    List<String> volumes =
+        home.source().equals(AnonymousVolumes.SOURCE)
+            ? anonymous(view, service, slot)
+            : List.of(home.volume());
+    Use first = new Use(service, slot, home.source(), home.volume());
+    String obstacle =
+        home.volume().startsWith("/")
+            ? "%s has its data in the directory %s, and only volumes can move"
+                .formatted(first.slotName(), home.volume())
+            : volumes.isEmpty() || home.volume().contains("{{")
+                ? "the names of the volumes of %s are known only once it has a task there"
+                    .formatted(first.slotName())
+                : "";
+    if (obstacle.isEmpty()) {
+      List<Use> uses =
+          volumes.stream().map(volume -> new Use(service, slot, home.source(), volume)).toList();
+      join(all, new DataGroup(uses, Set.copyOf(volumes), ""));
+    } else if (mounted) {
+      join(all, new DataGroup(List.of(first), Set.of(home.volume()), obstacle));
+    }
+  }
+
+  private static List<String> anonymous(SwarmView view, String service, long slot) {
+    return tasks(view, service, slot)
+        .flatMap(task -> Stream.ofNullable(task.status().containerStatus()))
+        .flatMap(container -> Stream.ofNullable(container.keptVolumes()))
+        .flatMap(List::stream)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Adds a group, merged with all that have a slot or a volume in common with it. */
+  private static void join(List<DataGroup> all, DataGroup added) {
+    List<DataGroup> related = new ArrayList<>(all.stream().filter(added::touches).toList());
+    all.removeAll(related);
+    related.add(added);
+    all.add(
+        new DataGroup(
+            related.stream().flatMap(group -> group.uses.stream()).distinct().toList(),
+            related.stream().flatMap(group -> group.written.stream()).collect(Collectors.toSet()),
+            related.stream().map(DataGroup::obstacle).max(String::compareTo).orElseThrow()));
+  }
+
+  /** A shared directory ties no slots together, as it cannot move anyway. */
+  private boolean touches(DataGroup other) {
+    for (Use use : uses) {
+      for (Use each : other.uses) {
+        if ((use.slot() == each.slot() && use.service().equals(each.service()))
+            || (use.volume().equals(each.volume()) && isVolume(use.volume()))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isVolume(String name) {
+    return name.matches("[A-Za-z0-9][\\w.-]*");
+  }
+
+  static Optional<Service> service(SwarmView view, String name) {
+    return view.serviceNamed(name).flatMap(view::service).map(Versioned::value);
+  }
+
+  /** Returns the tasks of a slot, the oldest first. */
+  static Stream<Task> tasks(SwarmView view, String service, long slot) {
+    return view.serviceNamed(service).stream()
+        .flatMap(id -> view.tasksOf(id).stream())
+        .flatMap(id -> view.task(id).stream())
+        .filter(entry -> entry.value().slot() == slot)
+        .sorted(Comparator.comparingLong(Versioned::createdIndex))
+        .map(Versioned::value);
+  }
+
+  /** Whether a service needs these data: one that exists, and that does not do without them. */
+  public boolean isNeeded(SwarmView view) {
+    return uses.stream()
+        .filter(use -> written.contains(use.volume()))
+        .anyMatch(
+            use ->
+                service(view, use.service())
+                    .map(Service::spec)
+                    .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+                    .map(ServiceSpec::taskTemplate)
+                    .filter(task -> LocalVolumes.withHomes(task).contains(use.source()))
+                    .isPresent());
+  }
+
+  /** Whether this slot is one of them. */
+  public boolean has(String service, long slot) {
+    return uses.stream().anyMatch(use -> use.slot() == slot && use.service().equals(service));
+  }
+
+  /** Returns the names of the slots, sorted. */
+  public List<String> slotNames() {
+    return uses.stream().map(Use::slotName).distinct().sorted().toList();
+  }
+
+  /** Returns the names of the volumes, sorted. */
+  public List<String> volumes() {
+    return uses.stream().map(Use::volume).filter(DataGroup::isVolume).distinct().sorted().toList();
+  }
+
+  /** Returns what the slots of these uses ask of a node; those that may go anywhere ask nothing. */
+  static List<MoveTargets.Mover> movers(SwarmView view, List<Use> uses) {
+    Map<String, MoveTargets.Mover> movers = new TreeMap<>();
+    for (Use use : uses) {
+      Service service = service(view, use.service()).orElse(null);
+      TaskSpec template = service == null ? null : service.spec().taskTemplate();
+      if (service != null
+          && template != null
+          && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
+        Task task =
+            tasks(view, use.service(), use.slot())
+                .filter(Task::isRunnable)
+                .reduce((_, later) -> later)
+                .orElse(null);
+        TaskGroup group =
+            new TaskGroup(
+                view.serviceNamed(use.service()).orElseThrow(),
+                service.revision(),
+                template,
+                service.spec().endpointSpec());
+        movers.put(use.slotName(), new MoveTargets.Mover(use.slotName(), group, task));
+      }
+    }
+    return List.copyOf(movers.values());
+  }
+}

@@ -1,0 +1,215 @@
+package io.skep.orchestrator.move;
+
+import io.skep.entity.move.MoveSpec.Host;
+import io.skep.entity.move.MoveSpec.Part;
+import io.skep.entity.move.MoveSpec.Use;
+import io.skep.model.NodeId;
+import io.skep.model.display.Sizes;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.scheduler.MoveTargets;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses a node for each group of volumes, from the view and from what the nodes have. It takes
+ * two steps, as the first one says which nodes to ask. Not thread-safe.
+ */
+public final class MovePlan {
+  /** How many of the nodes that suit a group are asked for their room. */
+  private static final int ASKED = 8;
+
+  /** How many nodes a refusal names. */
+  private static final int NAMED = 5;
+
+  /**
+   * What becomes of a group.
+   *
+   * @param part null if it cannot move
+   * @param refusal why not; empty if it can
+   * @param sizes the bytes of each volume
+   * @param free the bytes that the new node has left afterwards
+   */
+  public record Entry(
+      DataGroup group, @Nullable Part part, String refusal, Map<String, Long> sizes, long free) {}
+
+  private final SwarmView view;
+  private final NodeId from;
+  private final List<DataGroup> groups;
+  private final @Nullable NodeId wanted;
+  private final MoveTargets targets;
+  private final Map<NodeId, Long> bytes = new HashMap<>();
+  private final Map<NodeId, Long> files = new HashMap<>();
+
+  /**
+   * Plans for these groups of a node.
+   *
+   * @param wanted the node that they are to go to; null for any
+   */
+  public MovePlan(SwarmView view, NodeId from, List<DataGroup> groups, @Nullable NodeId wanted) {
+    this.view = view;
+    this.from = from;
+    this.groups = List.copyOf(groups);
+    this.wanted = wanted;
+    this.targets = new MoveTargets(view);
+  }
+
+  /** Returns the volumes to ask for. */
+  public List<String> volumes() {
+    return groups.stream().flatMap(group -> group.volumes().stream()).distinct().sorted().toList();
+  }
+
+  /** Returns the nodes to ask, besides the one that has the volumes. */
+  public Set<NodeId> candidates() {
+    return groups.stream()
+        .flatMap(group -> others().filter(node -> unfit(group, node).isEmpty()).limit(ASKED))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Stream<NodeId> others() {
+    return targets.byLoad().stream()
+        .filter(node -> wanted == null ? !node.equals(from) : node.equals(wanted));
+  }
+
+  /** Returns the plan, given the answers of the nodes. A silent node has an obstacle in its own. */
+  public List<Entry> entries(Map<NodeId, VolumeSurvey> surveys) {
+    return groups.stream().map(group -> entry(group, surveys)).toList();
+  }
+
+  private Entry entry(DataGroup group, Map<NodeId, VolumeSurvey> surveys) {
+    VolumeSurvey source = Objects.requireNonNull(surveys.get(from));
+    Map<String, Long> sizes = new TreeMap<>();
+    group
+        .volumes()
+        .forEach(name -> source.volume(name).ifPresent(it -> sizes.put(name, it.bytes())));
+    Optional<String> held = obstacle(group, group.written(), source);
+    if (held.isPresent()) {
+      return new Entry(group, null, held.get(), sizes, 0);
+    }
+    List<String> reasons = new ArrayList<>();
+    for (NodeId node : others().toList()) {
+      VolumeSurvey target = surveys.get(node);
+      Optional<String> refusal = unfit(group, node);
+      if (refusal.isEmpty() && target != null) {
+        List<Use> uses = lacking(group, source, target);
+        Part part = new Part(host(node), uses, sum(source, uses, VolumeSurvey.Volume::bytes));
+        refusal = obstacle(group, part.volumes(), source).or(() -> against(part, source, target));
+        if (refusal.isEmpty()) {
+          targets.take(node, DataGroup.movers(view, uses));
+          files.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
+          sizes.keySet().retainAll(part.volumes());
+          long free = target.freeBytes() - bytes.merge(node, part.bytes(), Long::sum);
+          return new Entry(group, part, "", sizes, free);
+        }
+      }
+      refusal.ifPresent(why -> reasons.add(host(node).hostname() + ": " + why));
+    }
+    String why = String.join("; ", reasons.subList(0, Math.min(reasons.size(), NAMED)));
+    return new Entry(
+        group,
+        null,
+        why.isEmpty() ? "there is no other node" : "no node fits (" + why + ")",
+        sizes,
+        0);
+  }
+
+  /** A volume that is only read goes along unless it is empty, or the new node has its own. */
+  private static List<Use> lacking(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
+    return group.uses().stream()
+        .filter(
+            use ->
+                group.written().contains(use.volume())
+                    || (isEmpty(target, use.volume())
+                        && source
+                            .volume(use.volume())
+                            .filter(it -> !it.empty() && it.obstacle().isEmpty())
+                            .isPresent()))
+        .toList();
+  }
+
+  private static boolean isEmpty(VolumeSurvey survey, String volume) {
+    return survey.volume(volume).map(VolumeSurvey.Volume::empty).orElse(true);
+  }
+
+  private static long sum(
+      VolumeSurvey survey, List<Use> uses, ToLongFunction<VolumeSurvey.Volume> size) {
+    return uses.stream()
+        .map(Use::volume)
+        .distinct()
+        .flatMap(name -> survey.volume(name).stream())
+        .mapToLong(size)
+        .sum();
+  }
+
+  /** Returns why these volumes of a group cannot leave their node. */
+  private Optional<String> obstacle(
+      DataGroup group, Collection<String> volumes, VolumeSurvey source) {
+    String there = host(from).hostname();
+    return Optional.of(group.obstacle())
+        .filter(why -> !why.isEmpty())
+        .or(
+            () ->
+                Optional.of(source.obstacle())
+                    .filter(why -> !why.isEmpty())
+                    .map(why -> there + ": " + why))
+        .or(() -> claimed(from, volumes))
+        .or(
+            () ->
+                MoveObstacles.ofSource(
+                    view, source, volumes, task -> group.has(task.serviceName(), task.slot())));
+  }
+
+  private Optional<String> claimed(NodeId node, Collection<String> volumes) {
+    return volumes.stream()
+        .sorted()
+        .flatMap(
+            volume ->
+                view.shared().moves().claiming(node, volume).stream()
+                    .map(move -> "volume " + volume + " is part of the move " + move))
+        .findFirst();
+  }
+
+  /** Returns why a node cannot take a group, as far as the view shows. */
+  private Optional<String> unfit(DataGroup group, NodeId node) {
+    return node.equals(from)
+        ? Optional.of("the data are there already")
+        : targets
+            .refusal(node, DataGroup.movers(view, group.uses()))
+            .or(() -> claimed(node, group.written()))
+            .or(() -> MoveObstacles.ofHomes(view, node, group.written()));
+  }
+
+  private Optional<String> against(Part part, VolumeSurvey source, VolumeSurvey target) {
+    NodeId node = part.to().id();
+    long free = target.freeBytes() - bytes.getOrDefault(node, 0L);
+    long inodes = sum(source, part.uses(), VolumeSurvey.Volume::files);
+    Optional<String> refusal =
+        claimed(node, part.volumes()).or(() -> MoveObstacles.ofTarget(view, part, target));
+    if (refusal.isEmpty() && part.bytes() > free) {
+      return Optional.of(
+          "it has room for %s of %s"
+              .formatted(Sizes.text(Math.max(0, free)), Sizes.text(part.bytes())));
+    }
+    return refusal.isEmpty() && inodes > target.freeFiles() - files.getOrDefault(node, 0L)
+        ? Optional.of("it has no room for " + inodes + " more files")
+        : refusal;
+  }
+
+  /** Returns a node as a move records it. */
+  public Host host(NodeId node) {
+    return Moves.host(node, view.node(node).orElseThrow().value());
+  }
+}

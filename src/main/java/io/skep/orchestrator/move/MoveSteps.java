@@ -1,0 +1,314 @@
+package io.skep.orchestrator.move;
+
+import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MovePhase;
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.move.MoveSpec.Host;
+import io.skep.entity.move.MoveSpec.Part;
+import io.skep.entity.move.MoveSpec.Use;
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.TaskState;
+import io.skep.model.stack.StackSpec;
+import io.skep.scheduler.MoveTargets;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Decides what a move does next. All of it follows from the view, so a new leader goes on where the
+ * last one was. The node is drained last: a move that fails leaves its slots a node to run on.
+ */
+public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
+  /** For how long a copy beside running tasks may fail, as daemons and hosts restart. */
+  private static final Duration WHILE_RUNNING = Duration.ofMinutes(5);
+
+  /** For how long a step may fail while the tasks are stopped. */
+  private static final Duration WHILE_STOPPED = Duration.ofSeconds(30);
+
+  /** Returns those of a move that is under way. */
+  public static Optional<MoveSteps> of(SwarmView view, MoveId id) {
+    return Optional.ofNullable(view.shared().moves().underWay().get(id))
+        .map(entry -> new MoveSteps(view, id, entry));
+  }
+
+  public Move move() {
+    return entry.value();
+  }
+
+  /** Returns the name by which the nodes know the present part. */
+  public String name() {
+    return id + "p" + move().part();
+  }
+
+  /** Returns the step that is due. */
+  public MoveStep next() {
+    Host from = move().spec().from();
+    return switch (move().phase()) {
+      case COPYING -> lost().or(this::busy).orElse(new MoveStep.Copy(false));
+      case STOPPING -> lost().or(this::stillRuns).orElse(new MoveStep.Copy(true));
+      case SWITCHING ->
+          lost(move().present().to()).orElse(new MoveStep.Adopt(move().present().to().id()));
+      case TIDYING -> tidy(from, "set its copy aside", MoveStep.SetAside::new);
+      case DISCARDING -> tidy(move().present().to(), "delete its copy", MoveStep.Discard::new);
+      case DRAINING -> drain(from);
+      case DONE, FAILED -> new MoveStep.Wait("");
+    };
+  }
+
+  /** Returns the step that gives up what has not moved yet. */
+  public static MoveStep abandon(String reason) {
+    return new MoveStep.Tell(new MoveCommand.AbandonMove(reason));
+  }
+
+  /** Returns the step that ends a phase. */
+  public static MoveStep finish(MoveEvent.Step step) {
+    return new MoveStep.Tell(new MoveCommand.FinishPhase(step));
+  }
+
+  /**
+   * Returns the step after a node has failed to do one. Tidying up is never given up.
+   *
+   * @param lasting whether another attempt would fail in the same way
+   * @param failingFor since how long all attempts have failed
+   */
+  public MoveStep failed(String why, boolean lasting, Duration failingFor) {
+    MovePhase phase = move().phase();
+    Duration patience = phase.stopsTasks() ? WHILE_STOPPED : WHILE_RUNNING;
+    boolean holdsUp = phase.isBeforeSwitch() || (phase == MovePhase.TIDYING && hasMore());
+    return holdsUp && (lasting || failingFor.compareTo(patience) >= 0)
+        ? abandon(why)
+        : new MoveStep.Wait(why);
+  }
+
+  /** Returns the event by which the present part has moved. */
+  public MoveEvent.DataMoved moved(Map<String, String> replaced) {
+    Part part = move().present();
+    return new MoveEvent.DataMoved(
+        move().part(), part.volumes(), move().spec().from(), part.to(), replaced);
+  }
+
+  private boolean hasMore() {
+    return move().problem().isEmpty()
+        && (!move().outstanding().isEmpty() || move().spec().drain() != null);
+  }
+
+  /** Returns the slots of a part that has moved whose tasks do not run yet, each with its state. */
+  public Map<String, String> notBack(Part part) {
+    Map<String, String> states = new TreeMap<>();
+    for (MoveTargets.Mover slot : DataGroup.movers(view, part.uses())) {
+      Task task = slot.task();
+      if (task != null && !task.isServing() && !endsByItself(task)) {
+        states.put(slot.name(), Objects.requireNonNullElse(task.status().err(), "starting"));
+      }
+    }
+    return states;
+  }
+
+  private Optional<MoveStep> lost() {
+    return lost(move().spec().from()).or(() -> lost(move().present().to()));
+  }
+
+  private Optional<MoveStep> lost(Host host) {
+    Node node = view.node(host.id()).map(Versioned::value).orElse(null);
+    if (node == null || node.isDown() || node.isLeaving()) {
+      return Optional.of(
+          abandon(host.hostname() + (node != null && node.isDown() ? " is down" : " has left")));
+    }
+    return !node.isActive() && !host.equals(move().spec().from())
+        ? Optional.of(abandon(host.hostname() + " is no longer active"))
+        : Optional.empty();
+  }
+
+  /** The host may be away for long, or join again; nothing else of the move waits for it. */
+  private MoveStep tidy(Host host, String work, Function<NodeId, MoveStep> order) {
+    Optional<NodeId> node =
+        Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
+    if (node.isPresent()) {
+      return order.apply(node.get());
+    }
+    return hasMore()
+        ? abandon(host.hostname() + " is down")
+        : new MoveStep.Wait(
+            "%s is away; it will %s when it is back".formatted(host.hostname(), work));
+  }
+
+  /** A stop would fail an update or a job, so the move waits for their end. */
+  private Optional<MoveStep> busy() {
+    for (Use use : move().present().uses()) {
+      Service service = DataGroup.service(view, use.service()).orElse(null);
+      if (service != null && isChanging(service)) {
+        return Optional.of(new MoveStep.Wait(service.name() + " is being updated"));
+      }
+    }
+    return users()
+        .filter(task -> endsByItself(task.value()))
+        .map(
+            task ->
+                (MoveStep) new MoveStep.Wait(task.value().serviceName() + " has to finish first"))
+        .findFirst();
+  }
+
+  private boolean isChanging(Service service) {
+    return (service.updateStatus() != null && !service.hasSettled() && !service.hasPaused())
+        || service.waitingCanaries().isPresent()
+        || service
+            .spec()
+            .label(StackSpec.NAMESPACE)
+            .flatMap(view.shared().deployments()::underWay)
+            .isPresent();
+  }
+
+  private boolean endsByItself(Task task) {
+    return OneOff.is(task.serviceId())
+        || view.service(task.serviceId())
+            .filter(service -> service.value().spec().runsToCompletion())
+            .isPresent();
+  }
+
+  /**
+   * Returns the tasks that have, or may get, a container with one of the volumes on the old node.
+   */
+  private Stream<Versioned<Task>> users() {
+    return view.tasksOn(move().spec().from().id()).stream()
+        .flatMap(task -> view.task(task).stream())
+        .filter(task -> !task.value().state().isTerminal())
+        .filter(task -> task.value().state().isAfter(TaskState.PENDING))
+        .filter(task -> moves(task.value()) || Moves.mounts(task.value(), move().present()))
+        .sorted(Comparator.comparingLong(Versioned::createdIndex));
+  }
+
+  private boolean moves(Task task) {
+    return Moves.isIn(view, move(), move().present(), task);
+  }
+
+  /**
+   * The scheduler may have placed a task before it saw the order to stop, and that may be stored
+   * late. So each older task must have been told to stop, even one without a node.
+   */
+  private Optional<MoveStep> stillRuns() {
+    Stream<Task> unplaced =
+        slots().stream()
+            .map(Use::service)
+            .distinct()
+            .flatMap(service -> view.serviceNamed(service).stream())
+            .flatMap(service -> view.tasksOf(service).stream())
+            .flatMap(task -> view.task(task).stream())
+            .filter(task -> task.createdIndex() < entry.desiredIndex())
+            .map(Versioned::value)
+            .filter(task -> task.isRunnable() && task.nodeId() == null && moves(task))
+            .filter(task -> !endsByItself(task));
+    List<Task> all = Stream.concat(users().map(Versioned::value), unplaced).toList();
+    return all.stream()
+        .filter(task -> task.isWanted() && !isStopped(task))
+        .map(task -> abandon(task.serviceName() + " has begun to use the volumes"))
+        .findFirst()
+        .or(
+            () ->
+                all.stream()
+                    .findFirst()
+                    .map(task -> new MoveStep.Wait(task.slotName() + " stops")));
+  }
+
+  /** Whether the service's planner stops the task for this move. */
+  private boolean isStopped(Task task) {
+    return view.service(task.serviceId())
+        .map(Versioned::value)
+        .map(
+            service ->
+                moves(task)
+                    && !endsByItself(task)
+                    && !service.spec().isGlobal()
+                    && !service.isCanary(task.revision()))
+        .orElse(!OneOff.is(task.serviceId()));
+  }
+
+  /** Returns the planned slots, and those that have come to share a volume since. */
+  private List<Use> slots() {
+    return Stream.concat(
+            move().present().uses().stream(),
+            DataGroup.on(view, move().spec().from().id()).stream()
+                .flatMap(group -> group.uses().stream())
+                .filter(use -> move().present().volumes().contains(use.volume())))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the tasks whose images the new node needs before anything stops. */
+  public List<Task> tasks() {
+    return DataGroup.movers(view, slots()).stream()
+        .flatMap(mover -> Stream.ofNullable(mover.task()))
+        .toList();
+  }
+
+  /** Returns the step after the copies beside running tasks, given what the nodes have now. */
+  public MoveStep copied(VolumeSurvey source, VolumeSurvey target) {
+    MoveStep due = next();
+    if (!due.equals(new MoveStep.Copy(false))) {
+      return due;
+    }
+    Part part = move().present();
+    String there = part.to().hostname() + ": ";
+    return outgrown()
+        .or(() -> MoveObstacles.ofSource(view, source, part.volumes(), this::moves))
+        .or(() -> MoveObstacles.ofTarget(view, part, target).map(there::concat))
+        .or(
+            () ->
+                new MoveTargets(view)
+                    .refusal(part.to().id(), DataGroup.movers(view, slots()))
+                    .map(there::concat))
+        .map(MoveSteps::abandon)
+        .orElse(finish(new MoveEvent.DataCopied(move().part())));
+  }
+
+  /** Returns how the slots differ from the plan, so that the move would split their data. */
+  private Optional<String> outgrown() {
+    Part part = move().present();
+    List<String> slots = slots().stream().map(Use::slotName).toList();
+    List<DataGroup> groups =
+        DataGroup.on(view, move().spec().from().id()).stream()
+            .filter(group -> !Collections.disjoint(group.slotNames(), slots))
+            .toList();
+    return groups.stream()
+        .flatMap(
+            group -> group.uses().stream().filter(use -> group.written().contains(use.volume())))
+        .filter(use -> slots.contains(use.slotName()) && !part.volumes().contains(use.volume()))
+        .map(use -> use.slotName() + " has got other data meanwhile: " + use.volume())
+        .findFirst();
+  }
+
+  private MoveStep drain(Host from) {
+    Node node = view.node(from.id()).map(Versioned::value).orElse(null);
+    MoveSpec.Drain drain = Objects.requireNonNull(move().spec().drain());
+    if (node == null || node.isDrained()) {
+      return finish(new MoveEvent.DrainBegun(move().part()));
+    }
+    return DataGroup.on(view, from.id()).stream()
+        .filter(group -> !drain.leaveData() && group.isNeeded(view))
+        .findFirst()
+        .map(group -> abandon(group.slotNames().getFirst() + " has got data there meanwhile"))
+        .orElse(
+            new MoveStep.Drain(
+                new NodeCommand.UpdateNode(
+                    DrainDeadline.draining(node.spec(), drain.deadline()), node.revision())));
+  }
+}
