@@ -125,6 +125,10 @@ public final class Duties {
         Duty.of(
             "take-overs",
             _ -> OwnThreads.of(failed -> TakeOvers.lead(term, manager.questions(), failed))));
+    all.add(
+        Duty.of(
+            "moves",
+            _ -> OwnThreads.of(failed -> DataMoves.lead(term, manager.questions(), failed))));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));

@@ -19,6 +19,11 @@ public record VolumeCargo(String move, long version, List<String> volumes, boole
 
   @Override
   public String place() {
+    return place(move);
+  }
+
+  /** Returns the place of the passes of a move. */
+  public static String place(String move) {
     return "move " + move;
   }
 }

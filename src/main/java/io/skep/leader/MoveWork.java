@@ -1,0 +1,213 @@
+package io.skep.leader;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.CommandResult;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec.Part;
+import io.skep.entity.node.NodeCommand;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.orchestrator.move.LivePasses;
+import io.skep.orchestrator.move.MoveStep;
+import io.skep.orchestrator.move.MoveSteps;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.VolumeCargo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Has the nodes do the steps of one move, and records what has come of them. For one thread. */
+final class MoveWork {
+  private static final Logger LOG = LoggerFactory.getLogger(MoveWork.class);
+  private static final Principal PRINCIPAL = Principal.system("mover");
+  private static final Duration ANSWER = Duration.ofSeconds(20);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final Term term;
+  private final AgentQuestions agents;
+  private final MoveId id;
+  private final BooleanSupplier ended;
+
+  /** What is known of the phase with this event; a new leader begins it afresh. */
+  private long version;
+
+  private final List<Long> passes = new ArrayList<>();
+  private @Nullable Instant failingSince;
+
+  MoveWork(Term term, AgentQuestions agents, MoveId id, BooleanSupplier ended) {
+    this.term = term;
+    this.agents = agents;
+    this.id = id;
+    this.ended = ended;
+  }
+
+  /** Returns when the move or the term has ended. */
+  void run(Runnable done) {
+    for (MoveSteps steps = now(); steps != null; steps = now()) {
+      if (steps.entry().index() != version) {
+        version = steps.entry().index();
+        passes.clear();
+        failingSince = null;
+      }
+      MoveStep step = steps.next();
+      while (step != null) {
+        step = perform(steps, step);
+      }
+    }
+    done.run();
+  }
+
+  private @Nullable MoveSteps now() {
+    return ended.getAsBoolean() ? null : MoveSteps.of(term.view().current(), id).orElse(null);
+  }
+
+  /** Returns the step that follows from the outcome; null if the view is to decide. */
+  private @Nullable MoveStep perform(MoveSteps steps, MoveStep step) {
+    int part = steps.move().part();
+    List<String> volumes = steps.move().present().volumes();
+    return switch (step) {
+      case MoveStep.Wait _ -> {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        yield null;
+      }
+      case MoveStep.Tell(MoveCommand command) -> sent(term.timed().move(id, command, meta()));
+      case MoveStep.Drain(NodeCommand.UpdateNode update) ->
+          sent(term.timed().node(steps.move().spec().from().id(), update, meta()));
+      case MoveStep.Copy(boolean last) ->
+          last || LivePasses.needsAnother(passes) ? copy(steps, last) : prepare(steps);
+      case MoveStep.Adopt(NodeId node) ->
+          order(
+              steps,
+              node,
+              new AgentQuestion.AdoptVolumes(steps.name(), version, volumes),
+              steps::moved);
+      case MoveStep.SetAside(NodeId node) ->
+          order(
+              steps,
+              node,
+              new AgentQuestion.SetVolumesAside(steps.name(), version, volumes),
+              names -> new MoveEvent.OldCopyKept(part, names));
+      case MoveStep.Discard(NodeId node) ->
+          order(
+              steps,
+              node,
+              new AgentQuestion.DiscardVolumes(steps.name(), version),
+              _ -> new MoveEvent.CopyDiscarded(part));
+    };
+  }
+
+  private Meta meta() {
+    return new Meta(term.clock().instant(), PRINCIPAL, Cause.event(version));
+  }
+
+  /** A step whose end was not recorded is done again. */
+  private static @Nullable MoveStep sent(CompletionStage<CommandResult> command) {
+    return command.toCompletableFuture().join() instanceof CommandResult.Done
+        ? null
+        : new MoveStep.Wait("");
+  }
+
+  private @Nullable MoveStep copy(MoveSteps steps, boolean last) {
+    Part part = steps.move().present();
+    Transfers.Outcome outcome =
+        new Transfers(term.view()::current, agents)
+            .run(
+                steps.move().spec().from().id(),
+                part.to().id(),
+                new VolumeCargo(steps.name(), version, part.volumes(), last),
+                (_, _) -> isDue(now()));
+    if (!outcome.succeeded()) {
+      return failure(steps, outcome.error(), outcome.failedOn() != null);
+    }
+    failingSince = null;
+    passes.add(outcome.sent());
+    MoveSteps after = now();
+    return last && after != null && isDue(after) && after.next().equals(new MoveStep.Copy(true))
+        ? MoveSteps.finish(new MoveEvent.CopyVerified(steps.move().part()))
+        : null;
+  }
+
+  private boolean isDue(@Nullable MoveSteps steps) {
+    return steps != null
+        && steps.entry().index() == version
+        && !(steps.next() instanceof MoveStep.Tell);
+  }
+
+  /** Makes sure that the tasks can run on the new node, before they stop on the old one. */
+  private @Nullable MoveStep prepare(MoveSteps steps) {
+    Part part = steps.move().present();
+    AgentQuestion survey = new AgentQuestion.SurveyVolumes(part.volumes(), false);
+    AgentAnswer source = ask(steps.move().spec().from().id(), survey);
+    AgentAnswer target = ask(part.to().id(), survey);
+    MoveSteps after = now();
+    if (after == null || !isDue(after)) {
+      return null;
+    }
+    if (source instanceof AgentAnswer.Surveyed(VolumeSurvey old)
+        && target instanceof AgentAnswer.Surveyed(VolumeSurvey next)) {
+      MoveStep step = after.copied(old, next);
+      passes.clear(); // If it has to wait, much may change meanwhile.
+      return step;
+    }
+    return source instanceof AgentAnswer.Surveyed
+        ? failure(steps, part.to().hostname() + ": " + words(target), false)
+        : failure(steps, steps.move().spec().from().hostname() + ": " + words(source), false);
+  }
+
+  private MoveStep order(
+      MoveSteps steps,
+      NodeId node,
+      AgentQuestion order,
+      Function<Map<String, String>, MoveEvent.Step> event) {
+    AgentAnswer answer = ask(node, order);
+    if (answer instanceof AgentAnswer.VolumesChanged done && done.error().isEmpty()) {
+      return MoveSteps.finish(event.apply(done.setAside()));
+    }
+    String why = new DisplayNames(steps.view()).node(node) + ": " + words(answer);
+    return failure(steps, why, answer instanceof AgentAnswer.VolumesChanged);
+  }
+
+  private AgentAnswer ask(NodeId node, AgentQuestion question) {
+    return agents
+        .ask(node, question, ANSWER)
+        .toCompletableFuture()
+        .join()
+        .orElse(new AgentAnswer.Unable("it does not answer"));
+  }
+
+  private static String words(AgentAnswer answer) {
+    return switch (answer) {
+      case AgentAnswer.Unable(String reason) -> reason;
+      case AgentAnswer.VolumesChanged changed -> changed.error();
+      default -> "it gives no usable answer";
+    };
+  }
+
+  private MoveStep failure(MoveSteps steps, String why, boolean lasting) {
+    Instant now = term.clock().instant();
+    if (failingSince == null) {
+      failingSince = now;
+      LOG.warn("move {}: {}", id, why);
+    }
+    MoveSteps after = now();
+    return after == null || !isDue(after)
+        ? new MoveStep.Wait("")
+        : steps.failed(why, lasting, Duration.between(failingSince, now));
+  }
+}
