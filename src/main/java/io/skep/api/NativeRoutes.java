@@ -13,6 +13,8 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
 import io.skep.api.migration.MigrationRoutes;
+import io.skep.api.move.MovePlanRoutes;
+import io.skep.api.move.MoveRoutes;
 import io.skep.api.node.AddressRoutes;
 import io.skep.api.node.DrainPlanRoutes;
 import io.skep.api.node.DrainRoutes;
@@ -63,6 +65,8 @@ public final class NativeRoutes {
     new PromotionRoutes(gate).addTo(routes);
     new DrainPlanRoutes(gate).addTo(routes);
     new DrainRoutes(gate).addTo(routes);
+    new MovePlanRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
+    new MoveRoutes(gate).addTo(routes);
     new VolumeOverview(gate).addTo(routes);
     new ReleaseRoute(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new TokenRoutes(gate).addTo(routes);

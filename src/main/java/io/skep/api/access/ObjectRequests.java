@@ -1,6 +1,9 @@
 package io.skep.api.access;
 
+import io.skep.access.Action;
+import io.skep.access.Kind;
 import io.skep.access.Needs;
+import io.skep.access.Verb;
 import io.skep.api.access.RequestActions.Effect;
 import io.skep.api.http.ApiException;
 import io.skep.api.json.DockerMapper;
@@ -13,6 +16,7 @@ import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.node.NodeSpec;
 import java.io.IOException;
+import java.util.List;
 
 /** Reads the writes of nodes, the swarm, networks, secrets and configs. */
 final class ObjectRequests {
@@ -26,6 +30,13 @@ final class ObjectRequests {
         .needing(Needs.toChange(old, sent))
         .changing(AskedChanges.between(it.view(), old, sent))
         .harmlessIf(old.equals(sent));
+  }
+
+  /** A move stops the tasks of any service, and its refusals name them. */
+  static RequestActions moveData(RequestContext it) throws IOException {
+    return it.on(it.pinObject())
+        .needing(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
+        .describedAs("move local volumes: " + it.request().body().utf8String());
   }
 
   static RequestActions updateSwarm(RequestContext it) throws IOException {

@@ -41,6 +41,8 @@ final class RequestReaders {
           entry("run-command", EntryRequests::run),
           entry("exec-command", EntryRequests::exec),
           entry("update-node", ObjectRequests::updateNode),
+          entry("move-data", ObjectRequests::moveData),
+          entry("cancel-move", it -> plain(it).with(RequestActions.Effect.HARMLESS)),
           entry("update-swarm", ObjectRequests::updateSwarm),
           entry("create-network", ObjectRequests::createNetwork),
           entry("remove-network", ObjectRequests::removeNetwork),

@@ -1,12 +1,12 @@
 package io.skep.api.inventory;
 
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.entity.node.Node;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Asks all nodes what they have. Any manager may; the leader has the sessions. The caller must have
@@ -97,27 +98,30 @@ public record NodeInventories(Gate gate) {
                 .filter(node -> node.getValue().value().release().supports(Feature.INVENTORY))
                 .map(
                     node ->
-                        askAgent(node.getKey(), node.getValue().value(), question, RETRIES)
+                        askAgent(gate.manager(), node.getKey(), question, PATIENCE)
                             .thenAccept(answer -> answers.put(node.getKey().value(), answer))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
   }
 
-  /** A node that is ready may not have found a new leader yet. */
-  private CompletionStage<AgentAnswer> askAgent(
-      NodeId id, Node node, AgentQuestion question, int retries) {
-    if (node.isDown()) {
-      return CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"));
-    }
-    return gate.manager()
-        .agents()
-        .ask(id, question, PATIENCE)
+  /** Asks one node; for the leader. One that is ready may not have found a new leader yet. */
+  public static CompletionStage<AgentAnswer> askAgent(
+      ActiveSwarm swarm, NodeId id, AgentQuestion question, Duration limit) {
+    return swarm.view().current().node(id).filter(node -> !node.value().isDown()).isEmpty()
+        ? CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"))
+        : askAgent(() -> swarm.agents().ask(id, question, limit), RETRIES);
+  }
+
+  private static CompletionStage<AgentAnswer> askAgent(
+      Supplier<CompletionStage<Optional<AgentAnswer>>> asking, int retries) {
+    return asking
+        .get()
         .thenCompose(
             answer ->
                 retries > 0 && answer.equals(Optional.of(AgentAnswer.Unable.NOT_CONNECTED))
                     ? CompletableFuture.runAsync(() -> {}, SOON)
-                        .thenCompose(_ -> askAgent(id, node, question, retries - 1))
+                        .thenCompose(_ -> askAgent(asking, retries - 1))
                     : CompletableFuture.completedStage(
                         answer.orElse(new AgentAnswer.Unable("it does not answer"))));
   }

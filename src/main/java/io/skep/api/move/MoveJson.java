@@ -1,0 +1,74 @@
+package io.skep.api.move;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveSpec;
+import io.skep.orchestrator.move.MovePlan;
+import io.skep.orchestrator.move.MoveSteps;
+import java.util.List;
+import java.util.Objects;
+
+/** Writes moves and their plans as JSON. */
+final class MoveJson {
+  private MoveJson() {}
+
+  static ObjectNode plan(MoveSpec.Host from, List<MovePlan.Entry> entries) {
+    ObjectNode json = Json.object();
+    json.set("from", host(from));
+    ArrayNode parts = json.putArray("parts");
+    for (MovePlan.Entry entry : entries) {
+      MoveSpec.Part part = entry.part();
+      ObjectNode each = parts.addObject();
+      (part == null ? entry.group().slotNames() : part.slotNames())
+          .forEach(each.putArray("slots")::add);
+      ArrayNode volumes = each.putArray("volumes");
+      entry
+          .sizes()
+          .forEach((name, bytes) -> volumes.addObject().put("name", name).put("bytes", bytes));
+      if (part == null) {
+        each.put("refusal", entry.refusal());
+      } else {
+        each.put("freeAfter", entry.free()).set("to", host(part.to()));
+      }
+    }
+    return json;
+  }
+
+  static ObjectNode move(MoveSteps steps, String waitsFor) {
+    Move move = steps.move();
+    ObjectNode json =
+        Json.object()
+            .put("id", steps.id().value())
+            .put("by", move.by())
+            .put("startIndex", steps.entry().createdIndex())
+            .put("phase", move.phase().word())
+            .put("part", Math.min(move.part(), move.spec().parts().size() - 1))
+            .put("drain", move.spec().drain() != null)
+            .put("waitsFor", waitsFor)
+            .put("problem", move.problem());
+    json.set("from", host(move.spec().from()));
+    ArrayNode parts = json.putArray("parts");
+    for (MoveSpec.Part part : move.spec().parts()) {
+      boolean moved = move.hasMoved(parts.size());
+      ObjectNode each = parts.addObject().put("bytes", part.bytes()).put("moved", moved);
+      each.set("to", host(part.to()));
+      part.slotNames().forEach(each.putArray("slots")::add);
+      part.volumes().forEach(each.putArray("volumes")::add);
+      ArrayNode copies = each.putArray("oldCopies");
+      part.volumes().stream()
+          .map(move.oldCopies()::get)
+          .filter(Objects::nonNull)
+          .forEach(copies::add);
+      if (moved) {
+        steps.notBack(part).forEach(each.putObject("notRunning")::put);
+      }
+    }
+    return json;
+  }
+
+  private static ObjectNode host(MoveSpec.Host host) {
+    return Json.object().put("id", host.id().value()).put("name", host.hostname());
+  }
+}

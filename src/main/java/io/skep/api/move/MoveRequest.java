@@ -1,0 +1,115 @@
+package io.skep.api.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ApiException;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.move.MoveSpec;
+import io.skep.model.NodeId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.orchestrator.move.DataGroup;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client wants to move: the data of one slot, or all of a node.
+ *
+ * @param slot such as {@code db.1}, or the name of a service with data in one slot; empty for all
+ * @param to the name of the new node; empty for any
+ * @param drain null unless the node is to be drained afterwards
+ */
+record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
+  private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
+  private static final Set<String> TEXTS = Set.of("slot", "to", "deadline");
+  private static final Set<String> FLAGS = Set.of("drain", "leaveData");
+
+  /** Reads a body. A misspelt slot would mean all of them, so nothing unknown is taken. */
+  static MoveRequest of(JsonNode body) {
+    if (!body.isObject() || !body.propertyStream().allMatch(MoveRequest::isKnown)) {
+      throw new ApiException(
+          400,
+          "invalid body (expected: an object with at most the texts slot, to and deadline, and the"
+              + " booleans drain and leaveData)");
+    }
+    String deadline = body.path("deadline").textValue();
+    if (deadline != null) {
+      ErrorResponses.require(DrainDeadline.check("deadline", deadline));
+    }
+    MoveSpec.Drain drain =
+        body.path("drain").asBoolean()
+            ? new MoveSpec.Drain(deadline, body.path("leaveData").asBoolean())
+            : null;
+    if (drain != null && body.has("slot")) {
+      throw new ApiException(400, "slot: given with drain (expected: one of them)");
+    }
+    return new MoveRequest(body.path("slot").asText(""), body.path("to").asText(""), drain);
+  }
+
+  private static boolean isKnown(Map.Entry<String, JsonNode> field) {
+    return TEXTS.contains(field.getKey())
+        ? field.getValue().isTextual() && !field.getValue().asText().isEmpty()
+        : FLAGS.contains(field.getKey()) && field.getValue().isBoolean();
+  }
+
+  /** Returns the node that has the data of the slot. */
+  NodeId node(SwarmView view) {
+    Map.Entry<String, Long> found = find(view);
+    return DataGroup.nodeOf(view, found.getKey(), found.getValue())
+        .orElseThrow(
+            () -> new ApiException(409, slot + ": the node with its data is not in the swarm"));
+  }
+
+  /** Returns the groups of a node that are meant. */
+  List<DataGroup> groups(SwarmView view, NodeId node) {
+    Optional<Map.Entry<String, Long>> found =
+        Optional.of(slot).filter(it -> !it.isEmpty()).map(_ -> find(view));
+    List<DataGroup> groups =
+        DataGroup.on(view, node).stream()
+            .filter(group -> found.map(it -> group.has(it.getKey(), it.getValue())).orElse(true))
+            .filter(group -> group.isNeeded(view))
+            .toList();
+    if (groups.isEmpty() && found.isPresent()) {
+      throw new ApiException(
+          409,
+          "%s has no data on %s that it stays with; see the label %s"
+              .formatted(slot, new DisplayNames(view).node(node), DataPolicy.LABEL));
+    }
+    return groups;
+  }
+
+  private Map.Entry<String, Long> find(SwarmView view) {
+    Matcher parts = SLOT.matcher(slot);
+    boolean hasNumber = parts.matches();
+    String service = ObjectLookup.service(view, hasNumber ? parts.group(1) : slot).value().name();
+    Set<Long> slots = new TreeSet<>(view.shared().homes().of(service).keySet());
+    long number =
+        hasNumber
+            ? Long.parseLong(parts.group(2))
+            : slots.size() == 1 ? slots.iterator().next() : -1;
+    if (slots.isEmpty()) {
+      throw new ApiException(409, service + " has no data in local volumes, or has never run");
+    }
+    if (!slots.contains(number)) {
+      throw new ApiException(
+          400,
+          "slot: %s (expected: one with data, such as %s)"
+              .formatted(
+                  slot,
+                  slots.stream()
+                      .limit(5)
+                      .map(each -> service + "." + each)
+                      .collect(Collectors.joining(", "))));
+    }
+    return Map.entry(service, number);
+  }
+}

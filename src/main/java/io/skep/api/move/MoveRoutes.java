@@ -1,0 +1,130 @@
+package io.skep.api.move;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.entity.CommandResult;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveRejection;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.orchestrator.move.MoveStep;
+import io.skep.orchestrator.move.MoveSteps;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.VolumeCargo;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes that show and cancel moves. The leader answers, as only it can ask for the progress.
+ */
+public record MoveRoutes(Gate gate) {
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get("/skep/v1/moves", gate.leading(_ -> list()));
+    routes.get("/skep/v1/moves/{id}", gate.leading(this::show));
+    routes.post("/skep/v1/nodes/{id}/moves/{move}/cancel", gate.leading(this::cancel));
+  }
+
+  private CompletionStage<ApiResponse> list() {
+    SwarmView view = gate.manager().view().current();
+    List<CompletableFuture<ObjectNode>> all =
+        view.shared().moves().newest().stream()
+            .map(id -> json(view, id).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ -> {
+              ObjectNode answer = Json.object();
+              ArrayNode moves = answer.putArray("moves");
+              all.forEach(each -> moves.add(each.join()));
+              return ApiResponse.json(200, answer);
+            });
+  }
+
+  private CompletionStage<ApiResponse> show(ApiRequest request) {
+    SwarmView view = gate.manager().view().current();
+    return json(view, find(view, request.variable("id")))
+        .thenApply(json -> ApiResponse.json(200, json));
+  }
+
+  private CompletionStage<ApiResponse> cancel(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    MoveId id = find(view, request.variable("move"));
+    NodeId node = ObjectLookup.node(view, request.variable("id")).id();
+    if (!view.shared().moves().get(id).orElseThrow().value().spec().from().id().equals(node)) {
+      throw new ApiException(404, "move " + id + " is not from node " + request.variable("id"));
+    }
+    MoveCommand cancel = new MoveCommand.AbandonMove("it was cancelled");
+    return swarm
+        .commands()
+        .move(id, cancel, ErrorResponses.meta(request))
+        .thenApply(
+            result -> {
+              requireDone(result);
+              return ApiResponse.empty(204);
+            });
+  }
+
+  static void requireDone(CommandResult result) {
+    if (result instanceof CommandResult.Refused(MoveRejection why)) {
+      throw new ApiException(409, why.message());
+    }
+    ErrorResponses.requireDone(result);
+  }
+
+  /** Takes an id or its start, or a service, slot or old node for its newest move. */
+  private static MoveId find(SwarmView view, String asked) {
+    Moves moves = view.shared().moves();
+    List<MoveId> all = moves.newest();
+    return all.stream()
+        .filter(id -> moves.get(id).orElseThrow().value().spec().names().contains(asked))
+        .findFirst()
+        .or(
+            () ->
+                Optional.of(all.stream().filter(id -> id.value().startsWith(asked)).toList())
+                    .filter(found -> found.size() == 1)
+                    .map(List::getFirst))
+        .orElseThrow(() -> new ApiException(404, "move " + asked + " not found"));
+  }
+
+  private CompletionStage<ObjectNode> json(SwarmView view, MoveId id) {
+    MoveSteps steps = new MoveSteps(view, id, view.shared().moves().get(id).orElseThrow());
+    MoveStep step = steps.next();
+    ObjectNode json = MoveJson.move(steps, step instanceof MoveStep.Wait(String why) ? why : "");
+    if (!(step instanceof MoveStep.Copy)) {
+      return CompletableFuture.completedStage(json);
+    }
+    AgentQuestion question = new AgentQuestion.ReadTransfer(VolumeCargo.place(steps.name()));
+    return gate.manager()
+        .agents()
+        .ask(steps.move().spec().from().id(), question, PATIENCE)
+        .thenApply(
+            answer -> {
+              if (answer.orElse(null) instanceof AgentAnswer.Transferred now) {
+                json.put("waitsFor", now.error())
+                    .putObject("progress")
+                    .put("bytes", now.done())
+                    .put("total", now.total());
+              }
+              return json;
+            });
+  }
+}

@@ -1,0 +1,5 @@
+/** The routes that plan, start, show and cancel moves of local volumes. */
+@NullMarked
+package io.skep.api.move;
+
+import org.jspecify.annotations.NullMarked;
