@@ -23,6 +23,7 @@ import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.migration.MigrateCommands;
+import io.skep.cli.move.DataCommands;
 import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
 import io.skep.cli.run.RunCommand;
@@ -88,6 +89,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PromoteCommand.class,
       RebalanceCommand.class,
       DrainCommand.class,
+      DataCommands.class,
       VolumeCommands.class,
       AccessCommand.class,
       TokenCommand.class,

@@ -10,7 +10,6 @@ import io.skep.cli.output.Terminal;
 import io.skep.model.input.DurationText;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -155,14 +154,8 @@ public final class RolloutOptions {
   }
 
   private static void requireConsent(PrintWriter out, Consent consent) {
-    if (consent == Consent.ASK && Terminal.isAttached()) {
-      out.print("Deploy? [y/N] ");
-      out.flush();
-      if (!String.valueOf(Objects.requireNonNull(System.console()).readLine())
-          .strip()
-          .matches("(?i)y|yes")) {
-        throw new CommandFailed("nothing was changed");
-      }
+    if (consent == Consent.ASK && Terminal.isAttached() && !Terminal.confirms(out, "Deploy?")) {
+      throw new CommandFailed("nothing was changed");
     }
   }
 

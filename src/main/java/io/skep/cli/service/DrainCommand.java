@@ -5,13 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Polling;
+import io.skep.cli.move.MoveCourse;
 import io.skep.model.UrlText;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.time.Duration;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,13 +32,6 @@ import picocli.CommandLine.Spec;
             + " code is 1 if the drain is called off, the deadline stops a task, or a replacement does"
             + " not run.")
 public final class DrainCommand implements Callable<Integer> {
-  private static final Duration POLL = Duration.ofMillis(500);
-
-  /** How many questions in a row may go unanswered, as they do during a failover. */
-  private static final int MOST_FAILURES = 120;
-
-  private static final Set<Integer> TRANSIENT = Set.of(0, 429, 502, 503, 504);
-
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -62,30 +56,91 @@ public final class DrainCommand implements Callable<Integer> {
       description = "drain even if tasks will start elsewhere without their local volumes")
   boolean leaveData;
 
+  @Option(
+      names = "--move-data",
+      description =
+          "first move the local volumes of the node's slots to other nodes, with their tasks")
+  boolean moveData;
+
+  @Option(
+      names = "--to",
+      paramLabel = "NODE",
+      description = "with --move-data: the node for all data (default: any that fit)")
+  String to = "";
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask before data move; needed without a terminal")
+  boolean yes;
+
   @Override
   public Integer call() throws InterruptedException {
+    if (!to.isEmpty() && !moveData) {
+      throw new CommandFailed("--to: given without --move-data");
+    }
     DrainText text =
         new DrainText(
             options.json ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut());
     try (ApiClient api = options.connect()) {
       JsonNode plan = plan(api, node, deadline);
-      text.plan(plan);
       String id = plan.path("node").asText();
-      begin(api, id, plan);
+      JsonNode move = moveData ? moveData(api, plan, text) : null;
+      if (move == null) {
+        text.plan(plan);
+        begin(api, id, plan);
+      }
+      ObjectNode extras = ApiClient.JSON.createObjectNode().set("plan", plan);
+      Optional.ofNullable(move).ifPresent(it -> extras.set("move", it));
       JsonNode progress = progress(api, id);
+      if (move != null && (detach || !move.path("problem").asText().isEmpty())) {
+        options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
+        if (!detach) {
+          MoveCourse.requireSuccess(move);
+        }
+        return 0;
+      }
       while (!detach && progress.path("state").asText().equals("draining")) {
         text.changes(progress);
-        Thread.sleep(POLL);
+        Polling.pause();
         progress = progress(api, id);
       }
       text.changes(progress);
-      options.print(spec, ((ObjectNode) progress).set("plan", plan), _ -> {});
+      options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
       if (!detach) {
         requireSuccess(progress);
+        Optional.ofNullable(move).ifPresent(MoveCourse::requireSuccess);
       }
       text.end(progress);
       return 0;
     }
+  }
+
+  /** Moves the data, after which the leader drains the node; returns null if none can move. */
+  private @Nullable JsonNode moveData(ApiClient api, JsonNode drain, DrainText text)
+      throws InterruptedException {
+    String id = drain.path("node").asText();
+    MoveCourse course =
+        new MoveCourse(
+            api, options.json ? spec.commandLine().getErr() : spec.commandLine().getOut());
+    String move = course.draining(id).orElse("");
+    if (move.isEmpty()) {
+      JsonNode plan = course.plan("node=" + id, to);
+      if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
+        throw new CommandFailed(
+            "nothing was changed, as %s cannot move; --leave-data drains without those data"
+                .formatted(MoveCourse.refused(plan)));
+      }
+      if (plan.findValue("to") == null) {
+        return null;
+      }
+      text.planAfter(drain, plan);
+      course.requireConsent(yes);
+      ObjectNode body =
+          ApiClient.JSON.createObjectNode().put("drain", true).put("leaveData", leaveData);
+      Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
+      move = course.start(plan, to.isEmpty() ? body : body.put("to", to));
+    }
+    return detach ? course.get(move) : course.follow(move);
   }
 
   static JsonNode plan(ApiClient api, String node, @Nullable String deadline) {
@@ -128,23 +183,14 @@ public final class DrainCommand implements Callable<Integer> {
       throw new CommandFailed(
           "nothing was changed, as tasks of "
               + services
-              + " would start without their data; let them wait for the node with the service label "
+              + " would start without their data; take those along with --move-data, let the tasks wait for the node with the service label "
               + DataPolicy.LABEL
               + "=never, or pass --leave-data");
     }
   }
 
   private static JsonNode progress(ApiClient api, String id) throws InterruptedException {
-    for (int failures = 0; ; failures++) {
-      try {
-        return api.get("/skep/v1/nodes/" + id + "/drain");
-      } catch (CommandFailed e) {
-        if (!TRANSIENT.contains(e.status()) || failures == MOST_FAILURES) {
-          throw e;
-        }
-        Thread.sleep(POLL);
-      }
-    }
+    return Polling.get(api, "/skep/v1/nodes/" + id + "/drain");
   }
 
   private static void requireSuccess(JsonNode progress) {

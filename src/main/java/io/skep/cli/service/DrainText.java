@@ -1,11 +1,14 @@
 package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Formats the plan and the progress of a drain for people. */
 final class DrainText {
@@ -38,6 +41,25 @@ final class DrainText {
           "deadline: tasks that are left after %ss are stopped%n", plan.path("deadlineAfter"));
     } else {
       out.println("deadline: never");
+    }
+    out.flush();
+  }
+
+  /** Prints what is left for the drain once data have moved, with the tasks that use them. */
+  void planAfter(JsonNode plan, JsonNode move) {
+    Set<String> moved =
+        move.path("parts")
+            .valueStream()
+            .filter(part -> part.has("to"))
+            .flatMap(part -> part.path("slots").valueStream())
+            .map(slot -> slot.asText().replaceFirst("\\.\\d+$", ""))
+            .collect(Collectors.toSet());
+    ObjectNode rest = plan.deepCopy();
+    rest.withArrayProperty("services")
+        .removeIf(each -> moved.contains(each.at("/service/name").asText()));
+    out.println("Then " + plan.path("name").asText() + " is drained.");
+    if (!rest.path("services").isEmpty()) {
+      plan(rest);
     }
     out.flush();
   }

@@ -1,0 +1,196 @@
+package io.skep.cli.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
+import io.skep.model.display.Sizes;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep data}: moves local volumes between nodes. */
+@Command(
+    name = "data",
+    description = "Move the local volumes of a slot to another node, and follow such moves.",
+    subcommands = {
+      DataCommands.Start.class,
+      DataCommands.Listing.class,
+      DataCommands.Watch.class,
+      DataCommands.Cancel.class
+    })
+public final class DataCommands {
+  private static final String MOVE = "its ID, or a service, slot or old node for the newest move";
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "show this help")
+  boolean help;
+
+  private static PrintWriter text(CommandSpec spec, ApiClientOptions options) {
+    return options.json ? spec.commandLine().getErr() : spec.commandLine().getOut();
+  }
+
+  private static int ended(CommandSpec spec, ApiClientOptions options, JsonNode move) {
+    options.print(spec, move, _ -> {});
+    MoveCourse.requireSuccess(move);
+    return 0;
+  }
+
+  @Command(
+      name = "move",
+      description = {
+        "Copy a slot's local volumes to another node while its task runs, stop the task, copy the rest, and start it there.",
+        "Slots that share the volumes move too. The exit code is 1 if the move is refused or given up, or a task does not start."
+      })
+  static final class Start implements Callable<Integer> {
+    @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "SLOT", description = "such as db.1, or a service that has one slot")
+    String slot = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "NODE",
+        description = "the new node (default: one that fits, with the fewest tasks)")
+    String to = "";
+
+    @Option(names = "--dry-run", description = "only show the plan")
+    boolean dryRun;
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "do not ask; needed without a terminal")
+    boolean yes;
+
+    @Option(
+        names = {"-d", "--detach"},
+        description = "return once the move has started")
+    boolean detach;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      try (ApiClient api = options.connect()) {
+        MoveCourse course = new MoveCourse(api, text(spec, options));
+        JsonNode plan = course.plan("slot=" + UrlText.encode(slot), to);
+        boolean refused = !MoveCourse.refused(plan).isEmpty();
+        if (dryRun || refused) {
+          options.print(spec, plan, _ -> {});
+          if (refused) {
+            throw new CommandFailed("nothing was changed");
+          }
+          return 0;
+        }
+        course.requireConsent(yes);
+        ObjectNode body =
+            ApiClient.JSON
+                .createObjectNode()
+                .put("slot", slot)
+                .put("to", plan.at("/parts/0/to/id").asText());
+        String id = course.start(plan, body);
+        if (detach) {
+          options.print(spec, course.get(id), _ -> {});
+          return 0;
+        }
+        return ended(spec, options, course.follow(id));
+      }
+    }
+  }
+
+  @Command(name = "ls", description = "List the moves that are under way, and the last 100.")
+  static final class Listing implements Runnable {
+    @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+      try (ApiClient api = options.connect()) {
+        JsonNode answer = api.get("/skep/v1/moves");
+        options.print(spec, answer, out -> table(answer).print(out));
+      }
+    }
+
+    private static Table table(JsonNode answer) {
+      Table table = new Table("ID", "SLOTS", "SIZE", "FROM", "TO", "STATE", "OLD COPY");
+      for (JsonNode move : answer.path("moves")) {
+        for (int i = 0; i < move.path("parts").size(); i++) {
+          JsonNode part = move.path("parts").path(i);
+          int order = Integer.compare(i, move.path("part").asInt());
+          boolean moved = part.path("moved").asBoolean();
+          boolean failed = !move.path("problem").asText().isEmpty();
+          String waitsFor = order == 0 ? move.path("waitsFor").asText() : "";
+          String state =
+              moved && (order < 0 || failed)
+                  ? "moved"
+                  : order > 0 && !failed ? "queued" : MoveText.state(move);
+          table.add(
+              move.path("id").asText().replaceFirst("(?<=.{12}).*", ""),
+              MoveText.slots(part),
+              Sizes.text(part.path("bytes").asLong()),
+              move.at("/from/name").asText(),
+              part.at("/to/name").asText(),
+              state + (waitsFor.isEmpty() ? "" : " (" + waitsFor + ")"),
+              part.path("oldCopies")
+                  .valueStream()
+                  .map(JsonNode::asText)
+                  .collect(Collectors.joining(", ")));
+        }
+      }
+      return table;
+    }
+  }
+
+  @Command(
+      name = "watch",
+      description = "Follow a move to its end, with the exit code of 'data move'.")
+  static final class Watch implements Callable<Integer> {
+    @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "MOVE", description = MOVE)
+    String move = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+      try (ApiClient api = options.connect()) {
+        return ended(spec, options, new MoveCourse(api, text(spec, options)).follow(move));
+      }
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = "Give up a move. What has not moved yet stays where it is.")
+  static final class Cancel implements Callable<Integer> {
+    @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "MOVE", description = MOVE)
+    String move = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+      try (ApiClient api = options.connect()) {
+        MoveCourse course = new MoveCourse(api, text(spec, options));
+        JsonNode found = course.get(move);
+        String id = found.path("id").asText();
+        api.post(
+            "/skep/v1/nodes/" + found.at("/from/id").asText() + "/moves/" + id + "/cancel",
+            ApiClient.JSON.createObjectNode());
+        options.print(spec, course.get(id), out -> out.println("Move " + id + " is cancelled."));
+        return 0;
+      }
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.skep.cli.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Polling;
+import io.skep.cli.output.Terminal;
+import io.skep.model.UrlText;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The course that {@code skep data move} shares with {@code skep drain --move-data}. */
+public final class MoveCourse {
+  /** For how many answers a task may be unable to start on its new node. */
+  private static final int PATIENCE = 240;
+
+  private final ApiClient api;
+  private final PrintWriter out;
+  private final MoveText text;
+
+  /** Prints its words for people to this writer. */
+  public MoveCourse(ApiClient api, PrintWriter out) {
+    this.api = api;
+    this.out = out;
+    this.text = new MoveText(out);
+  }
+
+  /**
+   * Prints and returns the plan.
+   *
+   * @param what the query, such as {@code node=n2}
+   */
+  public JsonNode plan(String what, String to) {
+    JsonNode plan = api.get("/skep/v1/move-plan?" + what + "&to=" + UrlText.encode(to));
+    text.plan(plan);
+    return plan;
+  }
+
+  /** Returns the slots that a plan refuses; empty if there are none. */
+  public static String refused(JsonNode plan) {
+    return plan.path("parts")
+        .valueStream()
+        .filter(part -> part.has("refusal"))
+        .map(MoveText::slots)
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Asks on a terminal, and fails without one: a move stops tasks. */
+  public void requireConsent(boolean given) {
+    if (!given && !Terminal.isAttached()) {
+      throw new CommandFailed("nothing was changed; add --yes to move the data");
+    }
+    if (!given && !Terminal.confirms(out, "Move?")) {
+      throw new CommandFailed("nothing was changed");
+    }
+  }
+
+  /** Starts a move from the plan's node, and returns its id. */
+  public String start(JsonNode plan, ObjectNode body) {
+    String id =
+        api.post("/skep/v1/nodes/" + plan.at("/from/id").asText() + "/moves", body)
+            .path("id")
+            .asText();
+    text.line("Move " + id + " has started; it goes on if this command ends.");
+    return id;
+  }
+
+  /** Returns the move that is under way from a node, and that ends with its drain. */
+  public Optional<String> draining(String node) {
+    return api.get("/skep/v1/moves")
+        .path("moves")
+        .valueStream()
+        .filter(move -> move.at("/from/id").asText().equals(node) && move.path("drain").asBoolean())
+        .filter(move -> !hasEnded(move))
+        .map(move -> move.path("id").asText())
+        .findFirst();
+  }
+
+  /** Returns a move by its id, or by a name for the newest one. */
+  public JsonNode get(String move) throws InterruptedException {
+    return Polling.get(api, "/skep/v1/moves/" + UrlText.encode(move));
+  }
+
+  /** Prints the progress until the move has ended and its tasks run again, and returns it. */
+  public JsonNode follow(String name) throws InterruptedException {
+    JsonNode move = get(name);
+    for (int left = PATIENCE; !hasEnded(move) || (!notRunning(move).isEmpty() && left-- > 0); ) {
+      text.changes(move);
+      if (hasEnded(move) && left < PATIENCE - 4) {
+        notRunning(move).forEach((slot, why) -> text.once(slot, why, slot + ": " + why));
+      }
+      Polling.pause();
+      move = get(move.path("id").asText());
+    }
+    text.changes(move);
+    return move;
+  }
+
+  /** A node that is away tidies up later, and nobody needs to wait for that. */
+  private static boolean hasEnded(JsonNode move) {
+    return switch (move.path("phase").asText()) {
+      case "done", "failed", "discarding" -> true;
+      case "tidying" ->
+          !move.path("waitsFor").asText().isEmpty() || !move.path("problem").asText().isEmpty();
+      default -> false;
+    };
+  }
+
+  private static Map<String, String> notRunning(JsonNode move) {
+    Map<String, String> all = new TreeMap<>();
+    move.findValues("notRunning")
+        .forEach(slots -> slots.forEachEntry((slot, why) -> all.put(slot, why.asText())));
+    return all;
+  }
+
+  /** Fails unless all has moved, and runs. */
+  public static void requireSuccess(JsonNode move) {
+    String problem = move.path("problem").asText();
+    String stayed =
+        move.path("parts")
+            .valueStream()
+            .filter(part -> !part.path("moved").asBoolean())
+            .map(MoveText::slots)
+            .collect(Collectors.joining(", "));
+    String from = move.at("/from/name").asText();
+    if (!problem.isEmpty()) {
+      throw new CommandFailed(
+          "the move was given up: "
+              + problem
+              + (stayed.isEmpty() ? "" : "; the data of " + stayed + " are still on " + from)
+              + (move.path("drain").asBoolean() ? "; " + from + " was not drained" : ""));
+    }
+    if (!notRunning(move).isEmpty()) {
+      throw new CommandFailed(
+          "the data have moved, but "
+              + String.join(", ", notRunning(move).keySet())
+              + " does not run yet");
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.skep.cli.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.display.PlainText;
+import io.skep.model.display.Sizes;
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Formats the plan and the progress of a move for people. */
+final class MoveText {
+  /** Progress is printed in so many steps. */
+  private static final int STEPS = 10;
+
+  private final PrintWriter out;
+  private final Map<String, String> shown = new HashMap<>();
+
+  MoveText(PrintWriter out) {
+    this.out = out;
+  }
+
+  void plan(JsonNode plan) {
+    for (JsonNode part : plan.path("parts")) {
+      line(
+          part.has("refusal")
+              ? slots(part) + " cannot move: " + part.path("refusal").asText()
+              : "%s: from %s to %s, which will have %s left"
+                  .formatted(
+                      slots(part),
+                      plan.at("/from/name").asText(),
+                      part.at("/to/name").asText(),
+                      Sizes.text(part.path("freeAfter").asLong())));
+      for (JsonNode volume : part.path("volumes")) {
+        line(
+            "  volume "
+                + volume.path("name").asText()
+                + ", "
+                + Sizes.text(volume.path("bytes").asLong()));
+      }
+    }
+  }
+
+  /** Prints a line for each part that has got further since the last call. */
+  void changes(JsonNode move) {
+    JsonNode parts = move.path("parts");
+    for (int i = 0; i <= move.path("part").asInt(); i++) {
+      JsonNode part = parts.path(i);
+      if (part.path("moved").asBoolean()) {
+        once("moved " + i, "", slots(part) + ": its data are on " + part.at("/to/name").asText());
+        for (JsonNode copy : part.path("oldCopies")) {
+          String from = move.at("/from/name").asText();
+          once(
+              copy.asText(),
+              "",
+              "%s: %s keeps the old copy as volume %s".formatted(slots(part), from, copy.asText()));
+        }
+      } else if (move.path("problem").asText().isEmpty()) {
+        JsonNode progress = move.path("progress");
+        long step =
+            STEPS * progress.path("bytes").asLong() / Math.max(1, progress.path("total").asLong());
+        once("part " + i, move.path("phase").asText() + step, slots(part) + ": " + state(move));
+      }
+    }
+    if (!move.path("waitsFor").asText().isEmpty()
+        && !move.path("phase").asText().equals("stopping")) {
+      once("waits", move.path("waitsFor").asText(), "waiting: " + move.path("waitsFor").asText());
+    }
+  }
+
+  /** Returns what a move is doing, or how it has ended. */
+  static String state(JsonNode move) {
+    String to = move.path("parts").path(move.path("part").asInt()).at("/to/name").asText();
+    JsonNode progress = move.path("progress");
+    String bytes =
+        progress.path("total").asLong() == 0
+            ? ""
+            : ", %s of %s"
+                .formatted(
+                    Sizes.text(progress.path("bytes").asLong()),
+                    Sizes.text(progress.path("total").asLong()));
+    if (!move.path("problem").asText().isEmpty()) {
+      return "given up: " + move.path("problem").asText();
+    }
+    return switch (move.path("phase").asText()) {
+      case "copying" -> "copying to " + to + bytes;
+      case "stopping" -> "stopping, to copy the rest" + bytes;
+      case "switching" -> "switching to " + to;
+      case "tidying" -> "moved; setting the old copy aside";
+      case "draining" -> "moved; draining the node";
+      default -> "moved";
+    };
+  }
+
+  static String slots(JsonNode part) {
+    return part.path("slots").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+  }
+
+  /** Prints the words unless the last ones for this subject were for the same state. */
+  void once(String subject, String state, String words) {
+    if (!state.equals(shown.put(subject, state))) {
+      line(words);
+    }
+  }
+
+  void line(String words) {
+    out.println(PlainText.line(words));
+    out.flush();
+  }
+}
