@@ -406,7 +406,10 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private TaskStatus withPullError(TaskStatus status) {
-    return pullError.map(error -> steps.statuses().afterFailedPull(status, error)).orElse(status);
+    return pullError
+        .map(
+            error -> steps.statuses().afterFailedPull(status, TaskWork.image(record.task()), error))
+        .orElse(status);
   }
 
   private Behavior<TaskMessage> onBlocked(Blocked message) {

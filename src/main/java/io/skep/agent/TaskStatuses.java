@@ -58,13 +58,13 @@ final class TaskStatuses {
     return now.withError(clock.instant(), why);
   }
 
-  /** Adds the reason why the pull failed to a status that says only that the image is missing. */
-  TaskStatus afterFailedPull(TaskStatus status, String pullError) {
+  /** Puts the reason why the pull failed into a status that says only that the image is missing. */
+  TaskStatus afterFailedPull(TaskStatus status, String image, String pullError) {
     String error = status.err();
     return status.state() == TaskState.REJECTED
             && error != null
             && error.toLowerCase(Locale.ROOT).contains("no such image")
-        ? waiting(status, error + PullFailure.SEPARATOR + WaitMessages.plain(pullError))
+        ? waiting(status, PullFailure.taskError(image, error, WaitMessages.plain(pullError)))
         : status;
   }
 

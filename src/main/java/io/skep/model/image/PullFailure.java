@@ -1,5 +1,6 @@
 package io.skep.model.image;
 
+import io.skep.model.spec.container.ImageName;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -14,7 +15,7 @@ public enum PullFailure {
   /** The node does not reach the registry, or cannot store the image. */
   OTHER;
 
-  /** In a task's error, this stands between Docker's message and the error of the pull. */
+  /** In a task's error, this stands between its first words and the error of the pull. */
   public static final String SEPARATOR = ": the pull failed: ";
 
   private static final Pattern LOGIN =
@@ -32,16 +33,37 @@ public enum PullFailure {
   /** Reads a task's error; empty if it does not come from a pull. */
   public static Optional<PullFailure> of(String taskError) {
     int start = taskError.indexOf(SEPARATOR);
-    if (start < 0) {
-      return Optional.empty();
-    }
-    String answer = taskError.substring(start);
+    return start < 0 ? Optional.empty() : Optional.of(ofAnswer(taskError.substring(start)));
+  }
+
+  /** Reads what an engine says about a pull or a lookup that has failed. */
+  public static PullFailure ofAnswer(String answer) {
     if (LOGIN.matcher(answer).find()) {
-      return Optional.of(
-          answer.contains("does not exist") && !answer.contains("no basic auth credentials")
-              ? LOGIN_REFUSED_OR_MISSING
-              : LOGIN_REFUSED);
+      return (answer.contains("does not exist") || answer.contains("pull access denied"))
+              && !answer.contains("no basic auth credentials")
+          ? LOGIN_REFUSED_OR_MISSING
+          : LOGIN_REFUSED;
     }
-    return Optional.of(UNKNOWN.matcher(answer).find() ? MISSING : OTHER);
+    return UNKNOWN.matcher(answer).find() ? MISSING : OTHER;
+  }
+
+  /**
+   * Returns the error of a task whose image is not on the node and could not be pulled. The kind of
+   * failure comes first, as {@code docker service ps} shows only 30 characters.
+   *
+   * @param missing Docker's message for an image that is not there
+   */
+  public static String taskError(String image, String missing, String answer) {
+    // A name without a registry is often that of an image which was built on another host.
+    boolean mayBeLocal = ImageName.registry(image).isEmpty() && !answer.contains("toomanyrequests");
+    String start =
+        switch (ofAnswer(answer)) {
+          case LOGIN_REFUSED -> "Registry login refused for " + image;
+          case LOGIN_REFUSED_OR_MISSING ->
+              mayBeLocal ? missing : "Registry access denied for " + image;
+          case MISSING -> missing;
+          case OTHER -> mayBeLocal ? missing : "Cannot pull " + image;
+        };
+    return start + SEPARATOR + answer;
   }
 }
