@@ -7,8 +7,11 @@ public sealed interface DigestAnswer {
   /** The tag has this digest, such as {@code sha256:…}. */
   record Found(String digest) implements DigestAnswer {}
 
-  /** The registry refuses, fails or does not know the tag, and would tell the engine the same. */
+  /** The registry fails or does not know the tag, and would tell the engine the same. */
   record Failed(String reason) implements DigestAnswer {}
+
+  /** The registry does not accept the login, or wants one. */
+  record Refused(String reason) implements DigestAnswer {}
 
   /**
    * The registry wants fewer requests.

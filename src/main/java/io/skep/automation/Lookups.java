@@ -177,6 +177,7 @@ final class Lookups {
         lookup.conclude(digest, null);
       }
       case DigestAnswer.Failed(String reason) -> fail(lookup, reason, time);
+      case DigestAnswer.Refused(String reason) -> fail(lookup, reason, time);
       case DigestAnswer.Throttled(String reason, Duration retryAfter) -> {
         fail(lookup, reason, time);
         Duration wait =

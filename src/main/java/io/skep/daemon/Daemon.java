@@ -191,7 +191,7 @@ public final class Daemon implements AutoCloseable {
     started.push(() -> end(system));
     SwarmHost host = new SwarmHost(options, data, clock, system);
     started.push(host);
-    EngineProxy engineProxy = EngineProxy.at(options.engine());
+    EngineProxy engineProxy = EngineProxy.at(options.engine(), host.logins());
     Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
     host.onEntering(() -> entered.run());
@@ -239,12 +239,13 @@ public final class Daemon implements AutoCloseable {
             .map(url -> new Tracing(url));
     tracing.ifPresent(started::push);
     Config scaling = options.settings().all().getConfig("skep.autoscale");
+    RegistryLookup lookup = new RegistryLookup(engineProxy);
     Duties.Sources sources =
         new Duties.Sources(
             view ->
                 new LoadMeter(new TaskStatistics(engines, view), scaling.getString("prometheus")),
             scaling.getDuration("interval"),
-            new Registries(new RegistryLookup(engineProxy)));
+            new Registries(lookup, engineProxy.logins()));
     return new Duties.Outside(
         metrics::decided,
         tracing.map(ViewListener.class::cast),
@@ -253,7 +254,8 @@ public final class Daemon implements AutoCloseable {
             options.containers()::plugins,
             options.settings().all().getDuration("skep.secret-drivers.timeout")),
         new Leases(System::nanoTime),
-        options.drivers());
+        options.drivers(),
+        lookup);
   }
 
   /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */

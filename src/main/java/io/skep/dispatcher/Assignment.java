@@ -20,6 +20,7 @@ import io.skep.model.spec.swarm.TaskDefaults;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import io.skep.state.Endpoints;
+import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -136,8 +137,8 @@ final class Assignment {
   }
 
   /**
-   * The credentials for the image that the task runs, which may be that of the previous spec. An
-   * ended task needs none.
+   * The credentials for the image that the task runs, which may be that of the previous spec; that
+   * gets the same as after a rollback. An ended task needs none.
    */
   private @Nullable RegistryAuth registryAuth(SwarmView view, Task task) {
     Service service =
@@ -151,7 +152,12 @@ final class Assignment {
         previous != null
             && !Objects.equals(image, image(service.spec().taskTemplate()))
             && Objects.equals(image, image(previous.taskTemplate()));
-    Sealed sealed = older ? service.previousRegistryAuth() : service.registryAuth();
+    Sealed sealed =
+        older
+                && !Objects.equals(service.previousRegistryAuth(), service.registryAuth())
+                && !RollbackLogin.stays(view, OneOff.owner(task.serviceId()))
+            ? service.previousRegistryAuth()
+            : service.registryAuth();
     return sealed == null ? null : new RegistryAuth(decrypter.open(sealed));
   }
 

@@ -34,6 +34,7 @@ import io.skep.orchestrator.runtime.SchedulerActor;
 import io.skep.orchestrator.volume.VolumePlanner;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import io.skep.state.ViewListener;
@@ -93,7 +94,8 @@ public final class Duties {
       Optional<Sources> automation,
       SecretDrivers secretDrivers,
       Leases leases,
-      VolumeDrivers drivers) {
+      VolumeDrivers drivers,
+      LoginCheck logins) {
     /** For a manager without a daemon around it. */
     public static final Outside NOTHING =
         new Outside(
@@ -102,7 +104,8 @@ public final class Duties {
             Optional.empty(),
             SecretDrivers.NONE,
             new Leases(System::nanoTime),
-            VolumeDrivers.NONE);
+            VolumeDrivers.NONE,
+            LoginCheck.NONE);
   }
 
   /**

@@ -2,18 +2,22 @@ package io.skep.state;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ImageName;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which registry login a service has after a rollback. That of the earlier spec may have
- * expired since, so the present one stays if the rollback goes to another image of the same
- * repository, unless the registry has refused it.
+ * expired since, so the present one stays if the registry is the same and has not refused it.
  */
 public final class RollbackLogin {
   private RollbackLogin() {}
@@ -30,14 +34,28 @@ public final class RollbackLogin {
   public static boolean stays(SwarmView view, ServiceId id, ServiceSpec target) {
     Service service = view.service(id).orElseThrow().value();
     String image = service.spec().image();
+    // A rollback of nothing but the login is meant to bring the earlier one back.
     return service.registryAuth() != null
-        && !image.equals(target.image())
-        && repository(image).equals(repository(target.image()))
+        && !service.spec().equals(target)
+        && ImageName.shareRegistry(image, target.image())
         && !wasRefused(view, id, image);
   }
 
-  private static String repository(String image) {
-    return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "");
+  /** Returns the logins that a service has for the registry of an image, the present one first. */
+  public static List<Sealed> known(Service service, String image) {
+    ServiceSpec previous = service.previousSpec();
+    return Stream.concat(
+            Stream.ofNullable(service.registryAuth())
+                .filter(_ -> ImageName.shareRegistry(service.spec().image(), image)),
+            Stream.ofNullable(service.previousRegistryAuth())
+                .filter(_ -> previous != null && ImageName.shareRegistry(previous.image(), image)))
+        .toList();
+  }
+
+  /** Whether an update with this login and image leaves the login and the registry as they are. */
+  public static boolean isKept(Service service, @Nullable Sealed login, String image) {
+    return Objects.equals(login, service.registryAuth())
+        && ImageName.shareRegistry(service.spec().image(), image);
   }
 
   /** The newest task that has tried the image tells. */

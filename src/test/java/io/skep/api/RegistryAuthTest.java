@@ -54,7 +54,7 @@ final class RegistryAuthTest extends ApiBench {
 
   /** After a change of the password, a rollback could not pull the old image. */
   @Test
-  void aRollbackKeepsTheNewerLoginOnlyForItsOwnRepository() throws IOException {
+  void aRollbackKeepsTheNewerLoginOnlyForItsOwnRegistry() throws IOException {
     post("/services/create", "r.example:5000/app:1", FIRST);
     update("", "r.example:5000/app:2", SECOND);
     update("&rollback=previous", "r.example:5000/app:2", null);
@@ -63,7 +63,21 @@ final class RegistryAuthTest extends ApiBench {
 
     update("", "r.example:5000/other:1", FIRST);
     update("&rollback=previous", "r.example:5000/other:1", null);
-    assertThat(opened(service().registryAuth())).isEqualTo(SECOND);
+    assertThat(opened(service().registryAuth())).isEqualTo(FIRST);
+
+    update("", "s.example/app:1", SECOND);
+    update("&rollback=previous", "s.example/app:1", null);
+    assertThat(opened(service().registryAuth())).isEqualTo(FIRST);
+  }
+
+  /** Docker's client sends an empty object if its user has not logged in. */
+  @Test
+  void anEmptyLoginReplacesNone() throws IOException {
+    post("/services/create", "r.example/app:1", FIRST);
+
+    assertThat(update("", "r.example/app:2", "e30=").body())
+        .contains("no login was sent for r.example/app:2, so the stored login stays");
+    assertThat(opened(service().registryAuth())).isEqualTo(FIRST);
   }
 
   @Test

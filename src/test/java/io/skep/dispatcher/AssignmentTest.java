@@ -52,15 +52,26 @@ final class AssignmentTest {
   }
 
   @Test
-  void aTaskOfTheSpecBeforeHasTheCredentialsOfItsImage() {
+  void aTaskOfTheSpecBeforeHasTheCredentialsOfItsRegistry() {
     world
         .service("s1", new CreateService(running("alpine"), FIRST))
-        .service("s1", new UpdateService(running("busybox"), 1, SECOND));
+        .service("s1", new UpdateService(running("r.example/busybox"), 1, SECOND));
     task("t1", "alpine", TaskState.ASSIGNED);
-    task("t2", "busybox", TaskState.ASSIGNED);
+    task("t2", "r.example/busybox", TaskState.ASSIGNED);
 
     assertThat(auth("t1")).contains(new RegistryAuth("opened first"));
     assertThat(auth("t2")).contains(new RegistryAuth("opened second"));
+  }
+
+  /** Canaries may wait for days, while the login of the other tasks expires. */
+  @Test
+  void aTaskOfTheSpecBeforeHasTheNewerCredentialsOfTheSameRegistry() {
+    world
+        .service("s1", new CreateService(running("alpine:1"), FIRST))
+        .service("s1", new UpdateService(running("alpine:2"), 1, SECOND));
+    task("t1", "alpine:1", TaskState.ASSIGNED);
+
+    assertThat(auth("t1")).contains(new RegistryAuth("opened second"));
   }
 
   @Test

@@ -171,12 +171,17 @@ public final class SkepDaemon implements AutoCloseable {
 
   /** The same for a command that may take this long. */
   public Ran skep(Duration limit, String... arguments) {
+    return Ran.of(limit, prepareSkep(arguments));
+  }
+
+  /** Prepares the {@code skep} command without running it. */
+  public ProcessBuilder prepareSkep(String... arguments) {
     List<String> command = new ArrayList<>(List.of("./skep"));
     command.addAll(List.of(arguments));
     ProcessBuilder prepared = new ProcessBuilder(command);
     prepared.environment().put("SKEP_HOST", uri().toString());
     prepared.environment().put("SKEP_NO_BUILD", "1");
-    return Ran.of(limit, arguments[0].equals("deploy") ? ComposeTools.onPath(prepared) : prepared);
+    return arguments[0].equals("deploy") ? ComposeTools.onPath(prepared) : prepared;
   }
 
   /** Returns the data directory of the daemon. */

@@ -123,7 +123,11 @@ public final class DeployRoutes {
                             threads.answer(
                                 Questions.Kind.PLANS,
                                 request,
-                                () -> forecast(swarm, request, drafted, answers))));
+                                () -> forecast(swarm, request, drafted, answers))))
+        .thenCompose(
+            planned ->
+                DraftLogins.working(swarm, planned.draft())
+                    .thenApply(draft -> new Planned(draft, planned.outcome())));
   }
 
   /** A dry run that accepts outdated data needs no leader, and so cannot ask the nodes. */

@@ -10,6 +10,7 @@ import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.TaskLogs;
+import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import java.util.Optional;
@@ -29,7 +30,8 @@ public record ActiveSwarm(
     SecretDrivers secretDrivers,
     Questions questions,
     Optional<LastOutput> output,
-    AgentQuestions agents) {
+    AgentQuestions agents,
+    LoginCheck logins) {
   /** A manager with the default limits, which keeps no output of tasks. */
   public ActiveSwarm(
       LiveView view,
@@ -56,7 +58,8 @@ public record ActiveSwarm(
         SecretDrivers.NONE,
         new Questions(Limits.DEFAULT),
         Optional.empty(),
-        AgentQuestions.NONE);
+        AgentQuestions.NONE,
+        LoginCheck.NONE);
   }
 
   /** The limits of this manager. */

@@ -10,6 +10,7 @@ import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
 import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
+import io.skep.protocol.login.NodeLogins;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,16 +31,28 @@ public final class EngineProxy implements PassThrough {
   private static final Logger LOG = LoggerFactory.getLogger(EngineProxy.class);
 
   private final EngineClient client;
+  private final NodeLogins logins;
   private final EngineInfoCache engineInfoCache;
 
-  private EngineProxy(EngineClient client) {
+  private EngineProxy(EngineClient client, NodeLogins logins) {
+    this.logins = logins;
     this.client = client;
     this.engineInfoCache = new EngineInfoCache(client);
   }
 
   /** Creates a proxy for the engine at this address, which need not be running yet. */
   public static EngineProxy at(ListenAddress address) {
-    return new EngineProxy(new EngineClient(address));
+    return at(address, NodeLogins.NONE);
+  }
+
+  /** The same for a node that may have logins of its own. */
+  public static EngineProxy at(ListenAddress address, NodeLogins logins) {
+    return new EngineProxy(new EngineClient(address), logins);
+  }
+
+  /** The logins with which images are looked up. */
+  public NodeLogins logins() {
+    return logins;
   }
 
   /** The client for Skep's own requests. */
@@ -133,7 +146,8 @@ public final class EngineProxy implements PassThrough {
   }
 
   @Override
-  public RequestHead request(RequestHead head, RequestTarget target) {
+  public RequestHead request(RequestHead sent, RequestTarget target) {
+    RequestHead head = new RegistryLookup(this).withLogin(sent, target);
     if (target.version().isEmpty()) {
       return head;
     }

@@ -4,12 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Json;
+import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Headers;
+import io.skep.api.http.message.RequestHead;
 import io.skep.automation.registry.RegistryEngine;
+import io.skep.model.image.PullFailure;
+import io.skep.protocol.login.LoginCheck;
+import io.skep.protocol.login.NodeLogins;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +27,11 @@ import org.apache.pekko.util.ByteString;
  * Queries registries through the local engine, which knows the mirrors, proxies and root
  * certificates.
  */
-public final class RegistryLookup implements RegistryEngine {
+public final class RegistryLookup implements RegistryEngine, LoginCheck {
+  private static final String AUTH = "X-Registry-Auth";
+
+  /** How long a request waits for a registry to judge a login, in seconds. */
+  private static final int CHECK = 10;
 
   /** Timeout for finding a digest, in seconds; the same as in Docker Swarm's manager. */
   private static final int PATIENCE = 20;
@@ -33,16 +44,73 @@ public final class RegistryLookup implements RegistryEngine {
   }
 
   /**
-   * Returns the current digest of an image.
+   * Returns the current digest of an image, with the node's own login where a pull would use it.
    *
    * @param auth value of the {@code X-Registry-Auth} header; empty for none
    * @return fails if the registry does not provide it
    */
   public CompletionStage<String> digest(String image, String auth) {
-    Headers headers =
-        auth.isEmpty()
-            ? Headers.NONE
-            : new Headers(List.of(new Headers.Header("X-Registry-Auth", auth)));
+    return CompletableFuture.supplyAsync(() -> login(image, auth), Thread::startVirtualThread)
+        .thenCompose(login -> ask(image, login));
+  }
+
+  /** Gives a client's lookup of an image the login with which the node would pull it. Blocks. */
+  RequestHead withLogin(RequestHead head, RequestTarget target) {
+    if (!head.method().equals("GET") || !head.target().contains("/distribution/")) {
+      return head;
+    }
+    List<String> path = target.segments();
+    if (path.size() < 3
+        || !path.getFirst().equals("distribution")
+        || !path.getLast().equals("json")) {
+      return head;
+    }
+    String image = String.join("/", path.subList(1, path.size() - 1));
+    if (!engineProxy.logins().covers(image)) {
+      return head;
+    }
+    String login = login(image, head.headers().value(AUTH).orElse(""));
+    Headers others = head.headers().without(AUTH::equalsIgnoreCase);
+    return head.withHeaders(login.isEmpty() ? others : others.with(AUTH, login));
+  }
+
+  private String login(String image, String sent) {
+    NodeLogins logins = engineProxy.logins();
+    try {
+      return logins
+          .trying(
+              image,
+              sent,
+              login ->
+                  Map.entry(login, logins.covers(image) && of(image, login) == Verdict.REFUSED),
+              Map.Entry::getValue)
+          .result()
+          .getKey();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
+  }
+
+  @Override
+  public Verdict of(String image, String login) {
+    try {
+      var _ = await(ask(image, login), CHECK);
+      return Verdict.ACCEPTED;
+    } catch (IOException e) {
+      return switch (PullFailure.ofAnswer(String.valueOf(e.getMessage()))) {
+        case LOGIN_REFUSED, LOGIN_REFUSED_OR_MISSING -> Verdict.REFUSED;
+        case MISSING -> Verdict.ACCEPTED;
+        case OTHER -> Verdict.UNKNOWN;
+      };
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Verdict.UNKNOWN;
+    }
+  }
+
+  private CompletionStage<String> ask(String image, String login) {
+    Headers headers = login.isEmpty() ? Headers.NONE : Headers.NONE.with(AUTH, login);
     String path = "/distribution/" + encoded(image) + "/json";
     return engineProxy
         .send("GET", ApiVersion.MAXIMUM, path, headers, ByteString.emptyByteString())
@@ -54,26 +122,27 @@ public final class RegistryLookup implements RegistryEngine {
   @Override
   public String fetchDigest(String image, String credentials)
       throws IOException, InterruptedException {
-    return await(digest(image, credentials));
+    return await(ask(image, credentials), PATIENCE);
   }
 
   @Override
   public byte[] info() throws IOException, InterruptedException {
-    EngineClient.Answer answer = await(engineProxy.get(ApiVersion.MAXIMUM, "/info"));
+    EngineClient.Answer answer = await(engineProxy.get(ApiVersion.MAXIMUM, "/info"), PATIENCE);
     if (answer.head().status() != 200) {
       throw new IOException("the engine answers with status " + answer.head().status());
     }
     return answer.body().toArray();
   }
 
-  private static <T> T await(CompletionStage<T> stage) throws IOException, InterruptedException {
+  private static <T> T await(CompletionStage<T> stage, int seconds)
+      throws IOException, InterruptedException {
     try {
-      return stage.toCompletableFuture().get(PATIENCE, TimeUnit.SECONDS);
+      return stage.toCompletableFuture().get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       Throwable cause = e.getCause();
       throw new IOException(
           cause == null || cause instanceof TimeoutException
-              ? "no answer within " + PATIENCE + " s"
+              ? "no answer within " + seconds + " s"
               : String.valueOf(cause.getMessage()),
           e);
     }

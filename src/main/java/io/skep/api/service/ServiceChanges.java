@@ -30,6 +30,7 @@ import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.state.SwarmView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -113,6 +114,23 @@ public final class ServiceChanges {
 
   private static CompletionStage<ApiResponse> send(
       ActiveSwarm swarm, ApiRequest request, ServiceWrite write) {
+    // Only a client that has sent a login needs to hear that it was not taken.
+    boolean warns = ServiceWrite.sentAuth(request).isPresent();
+    return new WorkingLogin(swarm)
+        .of(write.asked().image(), write.login(), write.otherLogins())
+        .thenCompose(
+            choice ->
+                Objects.equals(choice.login(), write.login())
+                    ? send(swarm, request, write, List.of())
+                    : send(
+                        swarm,
+                        request,
+                        write.withLogin(choice.login()),
+                        warns ? choice.warnings() : List.of()));
+  }
+
+  private static CompletionStage<ApiResponse> send(
+      ActiveSwarm swarm, ApiRequest request, ServiceWrite write, List<String> aboutLogin) {
     if (request.isDryRun()) {
       return DryRun.of(swarm, write.id(), write.command(), request);
     }
@@ -120,16 +138,18 @@ public final class ServiceChanges {
         .commands()
         .service(write.id(), write.command(), ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
-        .thenApply(_ -> response(swarm, write));
+        .thenApply(_ -> response(swarm, write, aboutLogin));
   }
 
-  private static ApiResponse response(ActiveSwarm swarm, ServiceWrite write) {
+  private static ApiResponse response(
+      ActiveSwarm swarm, ServiceWrite write, List<String> aboutLogin) {
     if (write.command() instanceof CreateService create) {
       var warnings = ServiceWarnings.of(swarm, create.spec(), AutomationNotices.of(create.spec()));
       return ApiResponse.json(201, new Created(write.id().value(), warnings));
     }
     if (write.command() instanceof UpdateService update) {
-      var notices = AutomationNotices.of(Objects.requireNonNull(write.old()), update);
+      var notices = new ArrayList<>(aboutLogin);
+      notices.addAll(AutomationNotices.of(Objects.requireNonNull(write.old()), update));
       return ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, update.spec(), notices)));
     }
     return updated();

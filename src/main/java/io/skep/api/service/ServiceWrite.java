@@ -49,13 +49,15 @@ import org.jspecify.annotations.Nullable;
  * @param asked the spec that rights and approvals are about. It has no replicas if it leaves them
  *     to the autoscaler, so that a scaling does not end an approval.
  * @param credentialOwners the specs whose stored registry credentials may go with the new one
+ * @param otherLogins take the place of the command's login if the registry refuses that
  */
 public record ServiceWrite(
     ServiceId id,
     @Nullable Service old,
     ServiceCommand command,
     ServiceSpec asked,
-    List<ServiceSpec> credentialOwners) {
+    List<ServiceSpec> credentialOwners,
+    List<Sealed> otherLogins) {
   /** Parses the body; throws {@link ApiException} 400 if it is no spec. */
   public static ServiceSpec sentSpec(ApiRequest request) {
     return DockerMapper.serviceSpec(request.json(), request.version());
@@ -67,7 +69,8 @@ public record ServiceWrite(
     ServiceSpec stored = stored(view, sent, name);
     Sealed auth = sentAuth(request).map(swarm.secrets()::seal).orElse(null);
     var create = new CreateService(ServiceSpecs.asked(sent, stored), auth);
-    return new ServiceWrite(new ServiceId(swarm.ids().next()), null, create, stored, List.of());
+    return new ServiceWrite(
+        new ServiceId(swarm.ids().next()), null, create, stored, List.of(), List.of());
   }
 
   /** Reads an update. With {@code rollback=previous}, the spec that was sent does not count. */
@@ -84,7 +87,8 @@ public record ServiceWrite(
       return rollback(
           found,
           new RollBackService(seen, manualRollback(request), keepsLogin),
-          Objects.requireNonNullElse(old.previousSpec(), old.spec()));
+          Objects.requireNonNullElse(old.previousSpec(), old.spec()),
+          null);
     }
     ServiceSpec stored = stored(view, sent, old);
     var update =
@@ -94,7 +98,11 @@ public record ServiceWrite(
         AutomatedSpecs.staysAutoscaled(old, stored)
             && AutomatedSpecs.askedReplicas(old, update) == null;
     ServiceSpec asked = keepsReplicas ? withoutReplicas(stored) : stored;
-    return new ServiceWrite(found.id(), old, update, asked, credentialOwners(request, old));
+    List<Sealed> others =
+        RollbackLogin.isKept(old, update.registryAuth(), stored.image())
+            ? List.of()
+            : RollbackLogin.known(old, stored.image());
+    return new ServiceWrite(found.id(), old, update, asked, credentialOwners(request, old), others);
   }
 
   /** Reads a rollback to any revision. */
@@ -108,7 +116,33 @@ public record ServiceWrite(
             ServiceVersions.seenRevision(request, found.entry()),
             manualRollback(request),
             keepsLogin ? found.value().registryAuth() : revision.registryAuth());
-    return rollback(found, revert, revision.spec());
+    return rollback(found, revert, revision.spec(), revision.registryAuth());
+  }
+
+  /** Returns the registry login that the command gives an existing service. */
+  @Nullable Sealed login() {
+    if (command instanceof RollBackService back && old != null) {
+      return back.keepsLogin() ? old.registryAuth() : old.previousRegistryAuth();
+    }
+    if (command instanceof RevertService revert) {
+      return revert.registryAuth();
+    }
+    return command instanceof UpdateService update ? update.registryAuth() : null;
+  }
+
+  /** Returns the write with one of its {@link #otherLogins}. */
+  ServiceWrite withLogin(@Nullable Sealed login) {
+    ServiceCommand changed = command;
+    if (command instanceof RollBackService it && old != null) {
+      boolean keeps = Objects.equals(login, old.registryAuth());
+      changed = new RollBackService(it.expectedRevision(), it.status(), keeps);
+    } else if (command instanceof RevertService it) {
+      changed =
+          new RevertService(it.spec(), it.revision(), it.expectedRevision(), it.status(), login);
+    } else if (command instanceof UpdateService it) {
+      changed = new UpdateService(it.spec(), it.expectedRevision(), login, it.source(), it.rest());
+    }
+    return new ServiceWrite(id, old, changed, asked, credentialOwners, List.of());
   }
 
   /** Returns the spec that takes effect, with what automation makes of its replicas and image. */
@@ -168,13 +202,20 @@ public record ServiceWrite(
   }
 
   private static ServiceWrite rollback(
-      Found<ServiceId, Service> found, ServiceCommand command, ServiceSpec earlier) {
+      Found<ServiceId, Service> found,
+      ServiceCommand command,
+      ServiceSpec earlier,
+      @Nullable Sealed earlierLogin) {
     Service old = found.value();
     ServiceSpec asked =
         AutomatedSpecs.staysAutoscaled(old, earlier)
             ? withoutReplicas(earlier)
             : AutomatedSpecs.restored(old, earlier);
-    return new ServiceWrite(found.id(), old, command, asked, List.of());
+    List<Sealed> others =
+        Stream.concat(
+                RollbackLogin.known(old, asked.image()).stream(), Stream.ofNullable(earlierLogin))
+            .toList();
+    return new ServiceWrite(found.id(), old, command, asked, List.of(), others);
   }
 
   private static ServiceSpec withoutReplicas(ServiceSpec spec) {

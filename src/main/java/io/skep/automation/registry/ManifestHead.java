@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.automation.DigestAnswer;
 import io.skep.model.json.PlainJson;
+import io.skep.protocol.login.Login;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
  *
  * @param base the registry's URL
  */
-record ManifestHead(Redirects http, URI base, ImageTag image, Credentials credentials) {
+record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials) {
   /** With fewer types than the engine accepts, a registry would pick another manifest. */
   private static final String ACCEPT =
       String.join(
@@ -63,7 +64,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Credentials creden
 
   private DigestAnswer authenticated(HttpResponse<byte[]> refusal)
       throws IOException, InterruptedException {
-    Credentials shown = isAtRegistry(refusal) ? credentials : Credentials.NONE;
+    Login shown = isAtRegistry(refusal) ? credentials : Login.NONE;
     List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
     Optional<Challenge> bearer = offered(challenges, "bearer");
     Optional<String> authorization;
@@ -93,7 +94,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Credentials creden
     return challenges.stream().filter(each -> each.scheme().equals(scheme)).findFirst();
   }
 
-  private HttpRequest.Builder tokenRequest(Challenge challenge, Credentials shown) {
+  private HttpRequest.Builder tokenRequest(Challenge challenge, Login shown) {
     String scope = challenge.parameter("scope");
     String service = challenge.parameter("service");
     String form =
@@ -161,8 +162,8 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Credentials creden
     if (!isAtRegistry(refusal)) {
       throw new IOException("it redirects to " + refusal.uri().getHost() + ", which refuses it");
     }
-    return new DigestAnswer.Failed(
-        (credentials.equals(Credentials.NONE)
+    return new DigestAnswer.Refused(
+        (credentials.isEmpty()
                 ? "the registry does not have it, or wants credentials"
                 : "the registry refuses the stored credentials, which may have expired")
             + "; run docker login and docker service update --with-registry-auth");

@@ -3,6 +3,9 @@ package io.skep.automation.registry;
 import io.skep.automation.DigestAnswer;
 import io.skep.automation.DigestQuestion;
 import io.skep.automation.runtime.DigestSource;
+import io.skep.model.image.PullFailure;
+import io.skep.protocol.login.Login;
+import io.skep.protocol.login.NodeLogins;
 import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
@@ -27,6 +30,7 @@ public final class Registries implements DigestSource {
   private static final Duration SETTINGS_LAST = Duration.ofMinutes(1);
 
   private final RegistryEngine engine;
+  private final NodeLogins logins;
   private final RegistryTls tls;
   private final URI hub;
   private final ReentrantLock reading = new ReentrantLock();
@@ -34,11 +38,12 @@ public final class Registries implements DigestSource {
   private long settingsEnd = System.nanoTime();
 
   /** Uses the settings of this engine, and the certificates in its usual directory. */
-  public Registries(RegistryEngine engine) {
-    this(engine, CERTIFICATES, DOCKER_HUB);
+  public Registries(RegistryEngine engine, NodeLogins logins) {
+    this(engine, logins, CERTIFICATES, DOCKER_HUB);
   }
 
-  Registries(RegistryEngine engine, Path certificates, URI hub) {
+  Registries(RegistryEngine engine, NodeLogins logins, Path certificates, URI hub) {
+    this.logins = logins;
     this.engine = engine;
     this.tls = new RegistryTls(certificates);
     this.hub = hub;
@@ -46,18 +51,29 @@ public final class Registries implements DigestSource {
 
   @Override
   public DigestAnswer digest(DigestQuestion question) throws InterruptedException {
-    if (question.viaEngine()) {
-      return fetch(question);
-    }
-    ImageTag image = ImageTag.of(question.image());
-    Credentials credentials = Credentials.of(question.credentials());
+    String image = question.image();
+    NodeLogins.Tried<DigestAnswer> tried =
+        logins.trying(
+            image,
+            question.credentials(),
+            login ->
+                question.viaEngine()
+                    ? fetch(image, login)
+                    : head(ImageTag.of(image), Login.of(login)),
+            DigestAnswer.Refused.class::isInstance);
+    return tried.result() instanceof DigestAnswer.Refused(String reason)
+        ? new DigestAnswer.Refused(reason + tried.remark())
+        : tried.result();
+  }
+
+  private DigestAnswer head(ImageTag image, Login credentials) throws InterruptedException {
     EngineSettings known = settings();
     if (!image.registry().isEmpty()) {
       return atFirstThatWorks(known, image, credentials);
     }
     for (URI mirror : known.mirrors()) {
       // The credentials are for Docker Hub alone.
-      if (head(known, mirror, image, Credentials.NONE) instanceof DigestAnswer.Found found) {
+      if (head(known, mirror, image, Login.NONE) instanceof DigestAnswer.Found found) {
         return found;
       }
     }
@@ -65,8 +81,8 @@ public final class Registries implements DigestSource {
   }
 
   /** An insecure registry may speak either protocol. */
-  private DigestAnswer atFirstThatWorks(
-      EngineSettings known, ImageTag image, Credentials credentials) throws InterruptedException {
+  private DigestAnswer atFirstThatWorks(EngineSettings known, ImageTag image, Login credentials)
+      throws InterruptedException {
     StringJoiner reasons =
         new StringJoiner("; ").setEmptyValue(image.registry() + " is no valid host for a URL");
     for (URI base : known.addresses(image.registry())) {
@@ -79,7 +95,7 @@ public final class Registries implements DigestSource {
     return new DigestAnswer.NeedsEngine(reasons.toString());
   }
 
-  private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Credentials credentials)
+  private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Login credentials)
       throws InterruptedException {
     boolean insecure = known.isInsecure(base);
     try {
@@ -96,16 +112,19 @@ public final class Registries implements DigestSource {
     }
   }
 
-  private DigestAnswer fetch(DigestQuestion question) throws InterruptedException {
+  private DigestAnswer fetch(String image, String login) throws InterruptedException {
     try {
-      String digest = engine.fetchDigest(question.image(), question.credentials());
+      String digest = engine.fetchDigest(image, login);
       return ManifestHead.isDigest(digest)
           ? new DigestAnswer.Found(digest)
           : new DigestAnswer.Failed("its answer is no digest");
     } catch (IOException e) {
       String words = String.valueOf(e.getMessage());
-      return words.contains("toomanyrequests") || words.contains("Too Many Requests")
-          ? new DigestAnswer.Throttled(words, Duration.ZERO)
+      if (words.contains("toomanyrequests") || words.contains("Too Many Requests")) {
+        return new DigestAnswer.Throttled(words, Duration.ZERO);
+      }
+      return PullFailure.ofAnswer(words).mayBeLogin()
+          ? new DigestAnswer.Refused(words)
           : new DigestAnswer.Failed(words);
     }
   }

@@ -1,19 +1,16 @@
 package io.skep.cli.compose;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.files.TextFile;
-import io.skep.model.spec.container.ImageName;
+import io.skep.protocol.login.DockerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -21,12 +18,10 @@ import java.util.stream.Stream;
 
 /** The logins of {@code docker login}, from Docker's configuration and its credential helpers. */
 public final class RegistryLogins {
-  private static final String HUB = "https://index.docker.io/v1/";
-
   private final Shell shell;
   private final Consumer<String> warn;
-  private final JsonNode config;
-  private final JsonNode ofEnvironment;
+  private final DockerConfig config;
+  private final DockerConfig ofEnvironment;
 
   RegistryLogins(Shell shell, Consumer<String> warn) throws IOException {
     this.shell = shell;
@@ -35,8 +30,8 @@ public final class RegistryLogins {
     String directory = shell.variable("DOCKER_CONFIG");
     Path file =
         shell.resolve(directory.isEmpty() ? home + "/.docker" : directory).resolve("config.json");
-    config = parse(Files.exists(file) ? TextFile.read(file) : "", file.toString());
-    ofEnvironment = parse(shell.variable("DOCKER_AUTH_CONFIG"), "DOCKER_AUTH_CONFIG");
+    config = new DockerConfig(Files.exists(file) ? TextFile.read(file) : "", file.toString());
+    ofEnvironment = new DockerConfig(shell.variable("DOCKER_AUTH_CONFIG"), "DOCKER_AUTH_CONFIG");
   }
 
   /** Returns the value of {@code X-Registry-Auth} for each image whose registry has a login. */
@@ -57,71 +52,25 @@ public final class RegistryLogins {
   private ObjectNode of(Stream<String> names) throws IOException {
     Map<String, List<String>> images =
         names.collect(
-            Collectors.groupingBy(RegistryLogins::registry, TreeMap::new, Collectors.toList()));
+            Collectors.groupingBy(DockerConfig::server, TreeMap::new, Collectors.toList()));
     ObjectNode headers = ApiClient.JSON.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
-      ObjectNode login = login(registry.getKey());
+      String server = registry.getKey();
+      Optional<String> written = ofEnvironment.written(server);
+      Optional<String> login = written.isPresent() ? written : config.login(server, this::asked);
       if (login.isEmpty()) {
         warn.accept(
             "no login for "
-                + host(registry.getKey())
+                + DockerConfig.host(server)
                 + "; run docker login if its images are private");
       } else {
-        String header =
-            Base64.getUrlEncoder()
-                .encodeToString(
-                    ApiClient.JSON.writeValueAsBytes(
-                        login.put("serveraddress", registry.getKey())));
-        registry.getValue().forEach(image -> headers.put(image, header));
+        registry.getValue().forEach(image -> headers.put(image, login.get()));
       }
     }
     return headers;
   }
 
-  private ObjectNode login(String registry) throws IOException {
-    ObjectNode login = stored(ofEnvironment.path("auths"), registry);
-    if (!login.isEmpty()) {
-      return login;
-    }
-    String store =
-        config.path("credHelpers").path(registry).asText(config.path("credsStore").asText(""));
-    return store.isEmpty()
-        ? stored(config.path("auths"), registry)
-        : asked("docker-credential-" + store, registry);
-  }
-
-  private static ObjectNode stored(JsonNode auths, String registry) throws IOException {
-    JsonNode entry =
-        auths.has(registry)
-            ? auths.path(registry)
-            : auths
-                .propertyStream()
-                .filter(each -> host(each.getKey()).equals(host(registry)))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse(ApiClient.JSON.missingNode());
-    ObjectNode login = ApiClient.JSON.createObjectNode();
-    Stream.of("username", "password", "identitytoken", "registrytoken")
-        .filter(entry::hasNonNull)
-        .forEach(key -> login.put(key, entry.path(key).asText()));
-    String auth = entry.path("auth").asText("");
-    if (auth.isEmpty()) {
-      return login;
-    }
-    String damaged =
-        "the login for " + registry + " is damaged (expected: USER:PASSWORD in base64)";
-    try {
-      String[] parts = new String(Base64.getMimeDecoder().decode(auth), UTF_8).split(":", 2);
-      if (parts.length < 2) {
-        throw new IOException(damaged);
-      }
-      return login.put("username", parts[0]).put("password", parts[1]);
-    } catch (IllegalArgumentException e) {
-      throw new IOException(damaged, e);
-    }
-  }
-
-  private ObjectNode asked(String program, String registry) throws IOException {
+  private Optional<String> asked(String program, String server) throws IOException {
     String path =
         shell
             .find(program)
@@ -129,45 +78,18 @@ public final class RegistryLogins {
                 () ->
                     new IOException(
                         program + ", which Docker's config.json names, is not on the PATH"));
-    ToolOutput output = shell.run(List.of(path, "get"), registry);
-    ObjectNode login = ApiClient.JSON.createObjectNode();
-    if (!output.succeeded()) {
-      if (output.text().contains("credentials not found")) {
-        return login;
-      }
-      throw new IOException(
-          program
-              + " failed for "
-              + registry
-              + ": "
-              + (output.text().strip() + " " + output.failure()).strip());
+    ToolOutput output = shell.run(List.of(path, "get"), server);
+    if (output.succeeded()) {
+      return Optional.of(output.text());
     }
-    JsonNode answer = parse(output.text(), "the answer of " + program);
-    String user = answer.path("Username").asText();
-    String secret = answer.path("Secret").asText();
-    if (secret.isEmpty()) {
-      return login;
+    if (output.text().contains(DockerConfig.NOT_FOUND)) {
+      return Optional.empty();
     }
-    return user.equals("<token>")
-        ? login.put("identitytoken", secret)
-        : login.put("username", user).put("password", secret);
-  }
-
-  private static String registry(String image) {
-    String host = ImageName.registry(image);
-    return host.isEmpty() ? HUB : host;
-  }
-
-  private static String host(String address) {
-    return address.replaceFirst("^https?://", "").split("/", 2)[0];
-  }
-
-  private static JsonNode parse(String text, String origin) throws IOException {
-    try {
-      return ApiClient.JSON.readTree(text);
-    } catch (JsonProcessingException e) {
-      // Its message would quote the text.
-      throw new IOException(origin + " is not JSON", e);
-    }
+    throw new IOException(
+        program
+            + " failed for "
+            + server
+            + ": "
+            + (output.text().strip() + " " + output.failure()).strip());
   }
 }

@@ -174,7 +174,8 @@ public final class SwarmManager implements AutoCloseable {
             outside.secretDrivers(),
             new Questions(Limits.of(context.settings().all())),
             Optional.of(history.output()),
-            leader.agentQuestions());
+            leader.agentQuestions(),
+            outside.logins());
     this.routes =
         new ManagerRoutes(context, node, system, ids, readers)
             .all(links, route, gate, tunnels, requests, history.output());

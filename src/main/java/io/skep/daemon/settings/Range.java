@@ -83,6 +83,7 @@ record Range(long least, long most) {
           Map.entry("checkpoints.rest", COUNT),
           Map.entry("image-cleanup.interval", new Range(1000, YEAR)),
           Map.entry("last-output.age", new Range(1000, 10 * YEAR)),
+          Map.entry("node-login.timeout", new Range(1000, Duration.ofMinutes(5).toMillis())),
           Map.entry("retention.age", POSITIVE),
           Map.entry("retention.size", POSITIVE),
           Map.entry("retention.refused-age", POSITIVE),

@@ -19,6 +19,7 @@ import io.skep.membership.discovery.Discovery;
 import io.skep.model.limit.Limits;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
+import io.skep.protocol.login.LoginSettings;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import io.skep.transport.ControlSettings;
 import io.skep.transport.RenewalSettings;
@@ -119,6 +120,7 @@ public record Settings(
       var _ = Limits.of(all);
       var _ = UsageSettings.of(all);
       var _ = CleanupSettings.of(all);
+      var _ = LoginSettings.of(all);
       var _ = VolumeSettings.of(all);
       var _ = discovery();
       var _ = tlsAddress();

@@ -11,6 +11,7 @@ import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
+import io.skep.agent.image.LoggedInPull;
 import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;
 import io.skep.model.NodeId;
@@ -21,6 +22,7 @@ import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.node.SwarmState;
+import io.skep.protocol.login.NodeLogins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,7 @@ final class CertifiedEngine implements Engine {
   private final SwarmState state;
   private final ContainerNetworks networks;
   private final NodeImages images;
+  private final NodeLogins logins;
   private volatile @Nullable EngineWatcher watcher;
   private volatile @Nullable List<Path> directories;
 
@@ -58,7 +61,9 @@ final class CertifiedEngine implements Engine {
       Credentials credentials,
       SwarmState state,
       ContainerNetworks networks,
-      NodeImages images) {
+      NodeImages images,
+      NodeLogins logins) {
+    this.logins = logins;
     this.images = images;
     this.networks = networks;
     this.state = state;
@@ -125,7 +130,7 @@ final class CertifiedEngine implements Engine {
 
   @Override
   public void pull(String image, @Nullable String registryAuth, Runnable answered) {
-    images.pull(image, () -> engine.pull(image, registryAuth, answered));
+    images.pull(image, () -> LoggedInPull.run(engine, logins, image, registryAuth, answered));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.leader.Duties;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.protocol.login.NodeLogins;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ record NodeDependencies(
     Duties.Outside outside,
     @Nullable ApiSockets sockets,
     NodeImages images,
+    NodeLogins logins,
     Consumer<NodeRole> renewed) {
 
   /** Returns where {@code skep migrate} keeps this host's way back to Docker Swarm. */

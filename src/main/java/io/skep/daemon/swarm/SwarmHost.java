@@ -26,6 +26,8 @@ import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.orchestrator.oneoff.Leases;
+import io.skep.protocol.login.LoginSettings;
+import io.skep.protocol.login.NodeLogins;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -59,6 +61,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
   private final SwarmListeners swarmListeners = new SwarmListeners();
   private final NodeImages images;
+  private final NodeLogins logins;
   private volatile @Nullable SwarmNode swarmNode;
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
@@ -75,6 +78,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     this.data = data;
     this.clock = clock;
     this.images = new NodeImages(options.containers().images(), options.dataDir(), clock);
+    this.logins = new NodeLogins(LoginSettings.of(options.settings().all()));
     this.swarmJoiner =
         new SwarmJoiner(
             options,
@@ -122,6 +126,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return images;
   }
 
+  /** The logins with which this node asks registries. */
+  public NodeLogins logins() {
+    return logins;
+  }
+
   private NodeDependencies around() {
     return new NodeDependencies(
         options,
@@ -131,6 +140,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         outside,
         sockets,
         images,
+        logins,
         role -> later(() -> takeRole()));
   }
 

@@ -83,7 +83,9 @@ public final class SwarmNode implements AutoCloseable {
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
       Credentials credentials = nodeKeys.credentials();
-      this.certified = new CertifiedEngine(engine, credentials, state, networks, daemon.images());
+      this.certified =
+          new CertifiedEngine(
+              engine, credentials, state, networks, daemon.images(), daemon.logins());
       this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
       ControlClient client =
           ControlClient.of(node.actors(), credentials, peer -> true, settings.control());

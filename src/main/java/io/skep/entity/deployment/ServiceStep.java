@@ -121,6 +121,13 @@ public record ServiceStep(
     return new ServiceStep(id, name, action, from, next, dependencies, successor, fallback);
   }
 
+  /** Returns the step with another registry login to give the service. */
+  public ServiceStep withLogin(@Nullable Sealed login) {
+    Version next = Objects.requireNonNull(to);
+    Version changed = new Version(next.spec(), login, next.revision(), next.ending());
+    return new ServiceStep(id, name, action, from, changed, dependencies, successor, fallback);
+  }
+
   /** Returns the step without specs. */
   public ServiceStep outline() {
     return new ServiceStep(id, name, action, null, null, List.of(), null);

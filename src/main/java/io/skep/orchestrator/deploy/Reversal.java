@@ -147,6 +147,6 @@ public final class Reversal {
   }
 
   private static boolean sameRegistry(ServiceSpec one, ServiceSpec other) {
-    return ImageName.registry(one.image()).equals(ImageName.registry(other.image()));
+    return ImageName.shareRegistry(one.image(), other.image());
   }
 }

@@ -18,6 +18,7 @@ import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
+import io.skep.model.Sealed;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Schedule;
@@ -27,6 +28,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.model.stack.Dependency;
 import io.skep.state.Deployments;
 import io.skep.state.Deployments.Applied;
+import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -138,10 +140,15 @@ public record Rollout(
 
   private Optional<ServiceCommand> revert(ServiceStep step, Service present) {
     Version to = Reversal.target(step, present);
+    // The plan of an undo has chosen its login; the way back from a failure has had no plan.
+    Sealed login =
+        source.back() && RollbackLogin.stays(view, step.id(), to.spec())
+            ? present.registryAuth()
+            : to.registryAuth();
     boolean isJob = present.spec().runsToCompletion();
     boolean isThere =
         to.spec().equals(present.spec())
-            && Objects.equals(to.registryAuth(), present.registryAuth())
+            && (source.back() || Objects.equals(login, present.registryAuth()))
             && (!isJob || JobOutcome.isComplete(view, step.id()));
     UpdateStatus status =
         Objects.requireNonNullElse(
@@ -154,8 +161,7 @@ public record Rollout(
     return isThere || to.revision() == present.revision()
         ? Optional.empty()
         : Optional.of(
-            new RevertService(
-                to.spec(), to.revision(), present.revision(), status, to.registryAuth()));
+            new RevertService(to.spec(), to.revision(), present.revision(), status, login));
   }
 
   /** Returns how the service of a step is doing; empty if its turn has not come. */

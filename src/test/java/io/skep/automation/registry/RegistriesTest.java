@@ -9,6 +9,7 @@ import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;
 import io.skep.ca.RootCa;
+import io.skep.protocol.login.NodeLogins;
 import io.skep.testbed.MockRegistry;
 import io.skep.testbed.MockRegistry.Reply;
 import io.skep.testbed.MockRegistry.Request;
@@ -131,7 +132,7 @@ final class RegistriesTest {
     demandTokens(registry, "http://" + other.host());
     other.reply(request -> Reply.of(401));
     assertThat(ask(registry.host() + "/app", ANNA))
-        .isInstanceOf(DigestAnswer.Failed.class)
+        .isInstanceOf(DigestAnswer.Refused.class)
         .asString()
         .contains("may have expired", "--with-registry-auth");
   }
@@ -336,6 +337,7 @@ final class RegistriesTest {
             return DIGEST;
           }
         };
-    return new Registries(engine, certificates, URI.create("http://" + registry.host()));
+    return new Registries(
+        engine, NodeLogins.NONE, certificates, URI.create("http://" + registry.host()));
   }
 }

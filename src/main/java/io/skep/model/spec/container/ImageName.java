@@ -29,4 +29,9 @@ public final class ImageName {
     String[] parts = familiar(name).split("/", 2);
     return parts.length == 2 && parts[0].matches("localhost|.*[.:A-Z].*") ? parts[0] : "";
   }
+
+  /** Whether two images are in the same registry. */
+  public static boolean shareRegistry(String one, String other) {
+    return registry(one).equals(registry(other));
+  }
 }

@@ -51,10 +51,12 @@ public record FormerObjects(StoredEvents history) {
 
   /** Returns the changes that a deployment has taken back; empty if it is no undo. */
   Optional<StackChanges> undoneBy(DeploymentId id) {
-    return start(id)
-        .map(started -> started.spec().undoes())
-        .flatMap(this::start)
-        .map(DeploymentStarted::changes);
+    return start(id).map(started -> started.spec().undoes()).flatMap(this::changesOf);
+  }
+
+  /** Returns the changes of a deployment; empty if the retention has removed them. */
+  Optional<StackChanges> changesOf(DeploymentId id) {
+    return start(id).map(DeploymentStarted::changes);
   }
 
   private Optional<DeploymentStarted> start(DeploymentId id) {

@@ -1,0 +1,74 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.service.Service;
+import io.skep.model.Sealed;
+import io.skep.model.spec.container.ImageName;
+import io.skep.state.RollbackLogin;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the registry logins that the services of a draft could get. */
+public final class LoginCandidates {
+  /** A login, and those that take its place if the registry refuses it. */
+  public record Ranking(@Nullable Sealed wanted, List<Sealed> others) {}
+
+  private final Draft draft;
+  private final List<ServiceStep> undone;
+
+  /** Reads from disk what the draft undoes. */
+  public LoginCandidates(Draft draft, FormerObjects past) {
+    this.draft = draft;
+    this.undone =
+        Optional.ofNullable(draft.spec().undoes())
+            .flatMap(past::changesOf)
+            .map(StackChanges::services)
+            .orElse(List.of());
+  }
+
+  /** Ranks the logins for a step that gives its service a spec. */
+  public Ranking of(ServiceStep step) {
+    Version to = requireNonNull(step.to());
+    String image = to.spec().image();
+    Service present = draft.view().service(step.id()).map(Versioned::value).orElse(null);
+    if (present == null) {
+      List<Sealed> newer = to.registryAuth() == null ? List.of() : ofSiblings(image);
+      return new Ranking(to.registryAuth(), newer);
+    }
+    List<Sealed> own = RollbackLogin.known(present, image);
+    if (draft.spec().undoes() == null) {
+      return new Ranking(
+          to.registryAuth(),
+          RollbackLogin.isKept(present, to.registryAuth(), image) ? List.of() : own);
+    }
+    return new Ranking(
+        RollbackLogin.stays(draft.view(), step.id(), to.spec())
+            ? present.registryAuth()
+            : to.registryAuth(),
+        Stream.concat(own.stream(), Stream.ofNullable(to.registryAuth())).toList());
+  }
+
+  /**
+   * A pruned service has missed all logins since. It may take those of the services that the same
+   * deployment has changed, as whoever undoes that deploys them all.
+   */
+  private List<Sealed> ofSiblings(String image) {
+    return undone.stream()
+        .filter(step -> step.to() != null)
+        .flatMap(step -> draft.view().serviceNamed(step.name()).stream())
+        .flatMap(id -> draft.view().service(id).stream())
+        .map(Versioned::value)
+        .filter(other -> ImageName.shareRegistry(other.spec().image(), image))
+        .map(Service::registryAuth)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+}

@@ -1,0 +1,83 @@
+package io.skep.protocol.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skep.model.json.PlainJson;
+import io.skep.model.spec.container.ImageName;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A login for a registry. What is missing is empty.
+ *
+ * @param identityToken is exchanged for a token, in place of a password
+ * @param registryToken is shown to the registry as it is
+ * @param server the registry for which its client has it
+ */
+public record Login(
+    String username, String password, String identityToken, String registryToken, String server) {
+  public static final Login NONE = new Login("", "", "", "", "");
+
+  private static final Pattern HOST =
+      Pattern.compile("localhost|[\\w-]*+[.:][\\w.:-]++|\\[[\\p{XDigit}:]++](?::\\d++)?");
+  private static final Pattern HUB =
+      Pattern.compile("(?:index\\.|registry-1\\.)?docker\\.io|(?:registry\\.)?hub\\.docker\\.com");
+
+  /** Reads the value of {@code X-Registry-Auth}. Like the engine, it takes garbage for none. */
+  public static Login of(String header) {
+    Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    try {
+      String text = header.strip().replace('+', '-').replace('/', '_');
+      PlainJson.MAPPER
+          .readTree(Base64.getUrlDecoder().decode(text))
+          .properties()
+          .forEach(field -> fields.put(field.getKey(), field.getValue().asText("")));
+    } catch (IOException | IllegalArgumentException garbage) {
+      return NONE;
+    }
+    return new Login(
+        fields.getOrDefault("username", ""),
+        fields.getOrDefault("password", ""),
+        fields.getOrDefault("identitytoken", ""),
+        fields.getOrDefault("registrytoken", ""),
+        fields.getOrDefault("serveraddress", ""));
+  }
+
+  /** Whether it is no login, as a client sends it that has none. */
+  public boolean isEmpty() {
+    return (username + password + identityToken + registryToken).isEmpty();
+  }
+
+  /** Whether it may go to the registry of this image: it names that one, or no host at all. */
+  public boolean isFor(String image) {
+    String host = DockerConfig.host(server.toLowerCase(Locale.ROOT));
+    return isEmpty()
+        || !HOST.matcher(host).matches()
+        || plain(host).equals(plain(ImageName.registry(image)));
+  }
+
+  private static String plain(String host) {
+    String name = host.toLowerCase(Locale.ROOT).replaceFirst(":(?:80|443)$", "");
+    return HUB.matcher(name).matches() ? "" : name;
+  }
+
+  /** Returns the value of {@code Authorization} for basic authentication. */
+  public Optional<String> basic() {
+    return username.isEmpty() || password.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Basic "
+                + Base64.getEncoder().encodeToString((username + ":" + password).getBytes(UTF_8)));
+  }
+
+  /** Omits the secrets. */
+  @Override
+  public String toString() {
+    return "login of " + username;
+  }
+}

@@ -1,0 +1,66 @@
+package io.skep.protocol.login;
+
+import com.typesafe.config.Config;
+import io.skep.model.spec.container.ImageName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of {@code skep.node-login}.
+ *
+ * @param registries hosts, each with an optional path; none if the node uses no login of its own
+ * @param directory has Docker's {@code config.json}; empty to find it
+ */
+public record LoginSettings(List<String> registries, Optional<Path> directory, Duration timeout) {
+  private static final String SECTION = "skep.node-login";
+  private static final Pattern REGISTRY =
+      Pattern.compile(
+          "(?:localhost|[\\w-]+(?:\\.[\\w-]+)+|[\\w-]+(?=:)|\\[[\\p{XDigit}:]+])(?::\\d{1,5})?"
+              + "(?:/[a-z0-9][a-z0-9._-]*)*");
+
+  /**
+   * Reads them from the daemon's settings.
+   *
+   * @throws IllegalArgumentException with the value and what was expected
+   */
+  public static LoginSettings of(Config all) {
+    Config own = all.getConfig(SECTION);
+    List<String> registries = List.copyOf(own.getStringList("registries"));
+    for (String each : registries) {
+      require(
+          REGISTRY.matcher(each).matches(),
+          "registries: " + each,
+          "the start of images' names, such as registry.example:5000 or docker.io/shop");
+    }
+    String directory = own.getString("docker-config");
+    require(
+        directory.isEmpty() || (directory.startsWith("/") && !directory.endsWith("/config.json")),
+        "docker-config: " + directory,
+        "the absolute path of the directory that has config.json");
+    return new LoginSettings(
+        registries,
+        directory.isEmpty() ? Optional.empty() : Optional.of(Path.of(directory)),
+        own.getDuration("timeout"));
+  }
+
+  /** Whether the node's own login may be used for this image. */
+  boolean covers(String image) {
+    String name = ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "");
+    String full =
+        !ImageName.registry(image).isEmpty()
+            ? name
+            : (name.contains("/") ? "docker.io/" : "docker.io/library/") + name;
+    return !full.contains("/..")
+        && registries.stream().anyMatch(start -> (full + "/").startsWith(start + "/"));
+  }
+
+  private static void require(boolean holds, String setting, String expected) {
+    if (!holds) {
+      throw new IllegalArgumentException(
+          "%s.%s (expected: %s)".formatted(SECTION, setting, expected));
+    }
+  }
+}

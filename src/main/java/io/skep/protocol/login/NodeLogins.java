@@ -1,0 +1,107 @@
+package io.skep.protocol.login;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Decides with which logins this node asks a registry: with the service's, and if that is missing
+ * or refused, with its own, where the settings allow it. Thread-safe.
+ */
+public final class NodeLogins {
+  /** Those of a node that has no login of its own. */
+  public static final NodeLogins NONE =
+      new NodeLogins(new LoginSettings(List.of(), Optional.empty(), Duration.ZERO));
+
+  /** A request to a registry. */
+  public interface Attempt<T> {
+    /** Makes it with this value of {@code X-Registry-Auth}, which is empty for no login. */
+    T with(String login) throws InterruptedException;
+  }
+
+  /**
+   * The last attempt.
+   *
+   * @param remark to append to a refusal, which it explains; else empty
+   */
+  public record Tried<T>(T result, String remark) {}
+
+  private final LoginSettings settings;
+  private final Map<String, String> environment;
+  private final LongSupplier nanos;
+  private final Map<String, OwnLogin> own = new ConcurrentHashMap<>();
+
+  /** Uses the daemon's environment. */
+  public NodeLogins(LoginSettings settings) {
+    this(settings, System.getenv(), System::nanoTime);
+  }
+
+  NodeLogins(LoginSettings settings, Map<String, String> environment, LongSupplier nanos) {
+    this.settings = settings;
+    this.environment = environment;
+    this.nanos = nanos;
+  }
+
+  /** Whether the node's own login may be used for this image. */
+  public boolean covers(String image) {
+    return settings.covers(image);
+  }
+
+  /**
+   * Makes a request with one login after the other, until the registry does not refuse one. Blocks.
+   *
+   * @param stored the service's login; empty for none. It goes to no registry but its own.
+   */
+  public <T> Tried<T> trying(
+      String image, String stored, Attempt<T> attempt, Predicate<T> isRefusal)
+      throws InterruptedException {
+    Login login = Login.of(stored);
+    String first = login.isFor(image) ? stored : "";
+    Tried<T> tried =
+        covers(image)
+            ? withOwn(image, first, attempt, isRefusal)
+            : new Tried<>(attempt.with(first), "");
+    String withheld = login.isFor(image) ? "" : " (the stored login is for another registry)";
+    return new Tried<>(
+        tried.result(), isRefusal.test(tried.result()) ? withheld + tried.remark() : "");
+  }
+
+  private <T> Tried<T> withOwn(
+      String image, String stored, Attempt<T> attempt, Predicate<T> isRefusal)
+      throws InterruptedException {
+    Optional<T> withStored =
+        Login.of(stored).isEmpty() ? Optional.empty() : Optional.of(attempt.with(stored));
+    if (withStored.isPresent() && !isRefusal.test(withStored.get())) {
+      return new Tried<>(withStored.get(), "");
+    }
+    OwnLogin source =
+        own.computeIfAbsent(
+            DockerConfig.server(image),
+            server -> new OwnLogin(server, settings, environment, nanos));
+    OwnLogin.Answer answer = source.get("");
+    String refused = "";
+    // The login that the node has kept may have expired, so it is looked up once more.
+    for (int round = 0; round < 2 && isNew(answer, refused); round++) {
+      T result = attempt.with(answer.login());
+      if (!isRefusal.test(result)) {
+        return new Tried<>(result, "");
+      }
+      refused = answer.login();
+      answer = round == 0 ? source.get(refused) : answer;
+    }
+    // A public image needs no login.
+    return new Tried<>(
+        withStored.isPresent() ? withStored.get() : attempt.with(""),
+        answer.login().isEmpty()
+            ? " (the node has no login of its own: " + answer.trouble() + ")"
+            : " (the registry refuses the node's own login)");
+  }
+
+  private static boolean isNew(OwnLogin.Answer answer, String refused) {
+    return !answer.login().isEmpty() && !answer.login().equals(refused);
+  }
+}

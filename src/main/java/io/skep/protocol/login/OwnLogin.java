@@ -1,0 +1,125 @@
+package io.skep.protocol.login;
+
+import io.skep.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's login for one registry. Only one helper runs for it at a time. Thread-safe. */
+final class OwnLogin {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnLogin.class);
+
+  /** Unlike root's home, this directory is not hidden from the daemon by its systemd unit. */
+  private static final Path BESIDE_SETTINGS = Path.of("/etc/skep/docker");
+
+  /** A login that works is used for this long before it is looked up again. */
+  private static final Duration KEPT = Duration.ofMinutes(5);
+
+  /** After a failure, many tasks do not wait for a broken helper one after the other. */
+  private static final Duration REST = Duration.ofSeconds(5);
+
+  /** A value of {@code X-Registry-Auth}, or why there is none. The other one is empty. */
+  record Answer(String login, String trouble) {
+    /** Omits the login. */
+    @Override
+    public String toString() {
+      return login.isEmpty() ? trouble : "a login";
+    }
+  }
+
+  private final String server;
+  private final LoginSettings settings;
+  private final Map<String, String> environment;
+  private final LongSupplier nanos;
+  private final ReentrantLock asking = new ReentrantLock();
+  private @Nullable Answer last;
+  private long end;
+
+  OwnLogin(
+      String server, LoginSettings settings, Map<String, String> environment, LongSupplier nanos) {
+    this.server = server;
+    this.settings = settings;
+    this.environment = environment;
+    this.nanos = nanos;
+  }
+
+  /**
+   * Returns the last answer while it is fresh.
+   *
+   * @param refused a login that is to be looked up again; empty for none
+   */
+  Answer get(String refused) throws InterruptedException {
+    asking.lockInterruptibly();
+    try {
+      Answer known = last;
+      if (known != null
+          && nanos.getAsLong() - end < 0
+          && (refused.isEmpty() || !refused.equals(known.login()))) {
+        return known;
+      }
+      Answer next = lookUp();
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      if (next.login().isEmpty() && !next.equals(known)) {
+        LOG.warn("this node has no login for {}: {}", DockerConfig.host(server), next.trouble());
+      }
+      last = next;
+      end = nanos.getAsLong() + (next.login().isEmpty() ? REST : KEPT).toNanos();
+      return next;
+    } finally {
+      asking.unlock();
+    }
+  }
+
+  private Answer lookUp() {
+    List<Path> places = places();
+    Path directory =
+        places.stream()
+            .filter(each -> Files.isRegularFile(each.resolve("config.json")))
+            .findFirst()
+            .orElse(null);
+    if (directory == null) {
+      return new Answer("", "the daemon sees no config.json in " + places);
+    }
+    Path file = directory.resolve("config.json");
+    try {
+      return new DockerConfig(TextFile.read(file), file.toString())
+          .login(server, new HelperProcesses(forHelpers(directory), settings.timeout()))
+          .map(login -> new Answer(login, ""))
+          .orElseGet(() -> new Answer("", file + " gives none for this registry"));
+    } catch (IOException e) {
+      return new Answer("", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private List<Path> places() {
+    String named =
+        settings.directory().map(Path::toString).orElse(environment.get("DOCKER_CONFIG"));
+    return named == null || named.isEmpty()
+        ? List.of(BESIDE_SETTINGS, home().resolve(".docker"))
+        : List.of(Path.of(named));
+  }
+
+  private Path home() {
+    return Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
+  }
+
+  /** Helpers look for their own files in a home, and need none of Skep's variables. */
+  private Map<String, String> forHelpers(Path directory) {
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.keySet().removeIf(name -> name.startsWith("SKEP_") || name.equals("NOTIFY_SOCKET"));
+    variables.put("DOCKER_CONFIG", directory.toString());
+    variables.put("HOME", (directory.startsWith(home()) ? home() : directory).toString());
+    return variables;
+  }
+}
