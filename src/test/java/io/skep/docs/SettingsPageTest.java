@@ -26,6 +26,7 @@ final class SettingsPageTest {
           new Section("skep.last-output", "Last output"),
           new Section("skep.volumes", "Cluster volumes"),
           new Section("skep.image-cleanup", "Image cleanup"),
+          new Section("skep.node-login", "Logins for registries"),
           new Section("skep.usage", "Samples of processor and memory"),
           new Section("skep.checkpoints", "Checkpoints"),
           new Section("skep.raft-journal", "Raft"),
