@@ -38,8 +38,9 @@ record KeptImage(Engine engine, AssignedTask task) {
 
   /** Returns the spec with the image to use, and the label by which later tasks find that. */
   ContainerSpec applied(ContainerSpec spec) {
-    return policy() == PullPolicy.ALWAYS
-        ? spec
+    String runnable = engine.runnable(name());
+    return policy() == PullPolicy.ALWAYS || !runnable.equals(name())
+        ? spec.withImage(runnable)
         : spec.withImage(chosen()).withLabel(TaskLabels.KEPT_IMAGE, mark());
   }
 

@@ -43,6 +43,9 @@ record LeaderQuestions(
           case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
           case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
           case AgentQuestion.AboutMove order when moves != null -> moves.answer(order);
+          case AgentQuestion.FindImages asked -> steps.sentImages().answer(asked);
+          case AgentQuestion.AskRegistry asked -> steps.sentImages().answer(asked);
+          case AgentQuestion.KeepImage order -> steps.sentImages().answer(order);
           case AgentQuestion.MountVolume asked -> mount(asked);
           case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));

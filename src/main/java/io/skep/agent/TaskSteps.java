@@ -12,6 +12,7 @@ import io.skep.agent.session.Backoff;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -52,6 +53,7 @@ final class TaskSteps {
   private final TaskSockets sockets;
   private final TaskWork work;
   private final ImagePuller images;
+  private final AwaitedImages sent;
   private final FailedOutputs outputs;
   private final EarlierContainers earlier;
   private final ProjectContainers projects;
@@ -76,6 +78,7 @@ final class TaskSteps {
     this.sockets = sockets;
     this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets, volumes);
     this.images = new ImagePuller(engine, calls, settings);
+    this.sent = new AwaitedImages(engine, calls, settings.call());
     this.outputs = new FailedOutputs(engine, calls);
     HostDaemons daemons =
         new HostDaemons(
@@ -107,6 +110,10 @@ final class TaskSteps {
 
   ImagePuller images() {
     return images;
+  }
+
+  AwaitedImages sentImages() {
+    return sent;
   }
 
   EarlierContainers earlier() {
@@ -207,6 +214,10 @@ final class TaskSteps {
    * Pulls the image if needed. Cancelling does not stop the pull, as other tasks may wait for it.
    */
   CompletableFuture<TaskMessage> pull(AssignedTask task) {
+    Optional<PinnedImage> pinned = PinnedImage.in(task.spec());
+    if (pinned.isPresent()) {
+      return sent.await(pinned.get()).thenApply(Pulled::new);
+    }
     return calls
         .run(
             settings.call(),

@@ -2,6 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.engine.ContainerView;
 import io.skep.model.display.PlainText;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.protocol.AssignedTask;
@@ -26,6 +27,8 @@ final class WaitMessages {
    */
   static String of(AssignedTask task, TaskPlan step, boolean pulled) {
     return switch (step) {
+      case TaskPlan.Prepare _ when !pulled && PinnedImage.in(task.spec()).isPresent() ->
+          "waiting for another node to send image " + TaskWork.image(task).replaceFirst("@.*", "");
       case TaskPlan.Prepare _ when !pulled ->
           "waiting for the engine to pull image " + TaskWork.image(task).replaceFirst("@.*", "");
       case TaskPlan.Prepare _ -> "waiting for the engine to create the container";

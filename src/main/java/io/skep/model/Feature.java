@@ -68,6 +68,8 @@ public enum Feature {
   DATA_HOSTS(4, "label io.skep.data.on"),
   DATA_MOVES(4, "moving a local volume"),
   START_AFTER(4, "label io.skep.start-after"),
+  /** Earlier nodes would look for the image in a registry. */
+  IMAGE_SENDING(4, "an image that is pinned by its ID", "it goes by its name, and is not sent"),
   MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
 
   private final int format;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.Immutable;
+import io.skep.model.image.FoundImage;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.VolumeSurvey;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
   @JsonSubTypes.Type(value = AgentAnswer.Output.class, name = "output"),
   @JsonSubTypes.Type(value = AgentAnswer.Pulled.class, name = "pulled"),
+  @JsonSubTypes.Type(value = AgentAnswer.Images.class, name = "images"),
+  @JsonSubTypes.Type(value = AgentAnswer.RegistrySaid.class, name = "registry"),
   @JsonSubTypes.Type(value = AgentAnswer.VolumeWork.class, name = "volume"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsOpen.class, name = "paths-open"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsTried.class, name = "paths-tried"),
@@ -35,6 +38,8 @@ public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
         AgentAnswer.Output,
         AgentAnswer.Pulled,
+        AgentAnswer.Images,
+        AgentAnswer.RegistrySaid,
         AgentAnswer.VolumeWork,
         AgentAnswer.PathsOpen,
         AgentAnswer.PathsTried,
@@ -102,6 +107,21 @@ public sealed interface AgentAnswer
 
   /** Whether the pull of an image has succeeded, or was not needed. */
   record Pulled(boolean there) implements AgentAnswer {}
+
+  /** Those of the images that were asked for which the node has. */
+  record Images(List<FoundImage> found) implements AgentAnswer {
+    /** Copies the list. */
+    public Images {
+      found = List.copyOf(found);
+    }
+  }
+
+  /**
+   * What a registry has said about an image.
+   *
+   * @param error in the engine's words; empty if the node could pull it
+   */
+  record RegistrySaid(String error) implements AgentAnswer {}
 
   /**
    * What has come of a mount or an unmount.

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadOutput.class, name = "read-output"),
   @JsonSubTypes.Type(value = AgentQuestion.PullImage.class, name = "pull-image"),
+  @JsonSubTypes.Type(value = AgentQuestion.FindImages.class, name = "find-images"),
+  @JsonSubTypes.Type(value = AgentQuestion.AskRegistry.class, name = "ask-registry"),
+  @JsonSubTypes.Type(value = AgentQuestion.KeepImage.class, name = "keep-image"),
   @JsonSubTypes.Type(value = AgentQuestion.MountVolume.class, name = "mount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.UnmountVolume.class, name = "unmount-volume"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadInventory.class, name = "read-inventory"),
@@ -135,6 +139,25 @@ public sealed interface AgentQuestion {
    * @param auth null if the registry needs no credentials; the agent never stores them
    */
   record PullImage(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
+
+  /** Which images do these names mean on the node? Nodes before format 4 are not asked. */
+  record FindImages(List<String> names) implements AgentQuestion {
+    /** Copies the list. */
+    public FindImages {
+      names = List.copyOf(names);
+    }
+  }
+
+  /** Could the node pull this image? Nodes before format 4 are not asked. */
+  record AskRegistry(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
+
+  /**
+   * Keep this image if you have it under its name, and let the tasks go on that wait for it.
+   * Answered by {@link AgentAnswer.Pulled}. Only asked in a swarm of format 4.
+   *
+   * @param failure why it cannot be sent, with which those tasks fail; empty while it may come
+   */
+  record KeepImage(PinnedImage image, String failure) implements AgentQuestion {}
 
   /**
    * Mount an attached volume, and let these tasks start with it. Only nodes with its driver are

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "c")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = VolumeCargo.class, name = "volumes"),
+  @JsonSubTypes.Type(value = ImageCargo.class, name = "image"),
 })
 public interface Cargo {
   /**

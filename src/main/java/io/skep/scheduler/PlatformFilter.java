@@ -27,28 +27,7 @@ record PlatformFilter(List<Platform> platforms) implements Filter {
   public boolean check(NodeInfo node) {
     NodeDescription description = node.node().description();
     Platform has = description == null ? null : description.platform();
-    return has != null && platforms.stream().anyMatch(wanted -> suits(wanted, has));
-  }
-
-  private static boolean suits(Platform wanted, Platform has) {
-    return suits(architecture(wanted.architecture()), architecture(has.architecture()))
-        && suits(orEmpty(wanted.os()), orEmpty(has.os()));
-  }
-
-  private static boolean suits(String wanted, String has) {
-    return wanted.isEmpty() || wanted.equals(has);
-  }
-
-  private static String architecture(@Nullable String name) {
-    return switch (orEmpty(name)) {
-      case "x86_64" -> "amd64";
-      case "aarch64" -> "arm64";
-      default -> orEmpty(name);
-    };
-  }
-
-  private static String orEmpty(@Nullable String text) {
-    return text == null ? "" : text;
+    return has != null && platforms.stream().anyMatch(wanted -> wanted.suits(has));
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.agent.docker.image.DockerExchange;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
@@ -18,6 +19,7 @@ import io.skep.agent.engine.EngineException.Kind;
 import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
+import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
@@ -28,6 +30,7 @@ import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.routes.HostRoutes;
 import io.skep.model.NodeId;
 import io.skep.model.UrlText;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.Ending;
@@ -66,6 +69,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final NetworkedContainers networked;
   private final Endings endings;
   private final UsageReader usage;
+  private final DockerExchange exchange;
   private final HostRoutes routes = new HostRoutes();
 
   /** Kept until the events end, as only a restart of the engine changes it. */
@@ -90,6 +94,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     api = new EngineApi(address);
     volumes = new DockerVolumes(api, address);
     usage = new UsageReader(api, local);
+    exchange = new DockerExchange(new EngineImageRoutes(api), local);
     endings = new Endings(api);
     EngineNetworks engines = new EngineNetworks(api);
     made =
@@ -180,7 +185,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
             .flatMap(container -> api.find(path(container, "/json")).stream())
             .flatMap(found -> found.path("Mounts").findValuesAsText("Destination").stream())
             .toList();
-    return api.find("/images/" + ImageName.familiar(image) + "/json").stream()
+    return api
+        .find(
+            "/images/"
+                + PinnedImage.of(image).map(PinnedImage::tag).orElse(ImageName.familiar(image))
+                + "/json")
+        .stream()
         .flatMap(found -> found.at("/Config/Volumes").propertyStream())
         .map(Map.Entry::getKey)
         .filter(target -> !given.contains(target.replaceFirst("/+$", "")))
@@ -219,7 +229,36 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public Optional<String> askRegistry(String image, @Nullable String registryAuth) {
+    Map<String, String> headers =
+        registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
+    try {
+      api.stream(Method.GET, "/distribution/" + image + "/json", QueryString.NONE, headers).close();
+      return Optional.empty();
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return Optional.of(e.words());
+    }
+  }
+
+  @Override
+  public Optional<ImageExchange> exchange() {
+    return Optional.of(exchange);
+  }
+
+  @Override
+  public String runnable(String image) {
+    return exchange.runnable(image);
+  }
+
+  @Override
   public boolean hasImage(String image) {
+    Optional<PinnedImage> pinned = PinnedImage.of(image);
+    if (pinned.isPresent()) {
+      return exchange.isKept(pinned.get());
+    }
     String digest = image.substring(image.indexOf('@') + 1);
     return api.find("/images/" + image + "/json")
         .filter(found -> !image.contains("@") || hasDigest(found, digest))
@@ -451,6 +490,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       throw api.broken(e);
     } finally {
       confinement = null;
+      exchange.forgetStore();
       routeChanges.interrupt();
     }
     throw EngineException.unavailable("engine: the events end");

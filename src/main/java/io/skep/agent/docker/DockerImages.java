@@ -8,6 +8,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageStore;
 import io.skep.model.image.LocalImage;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.container.ImageName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +38,19 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
   @Override
   public Optional<LocalImage> find(String reference) {
     return api.find("/images/" + reference + "/json").map(DockerImages::read);
+  }
+
+  @Override
+  public List<LocalImage> pinned() {
+    return api.get("/images/json", QueryString.NONE)
+        .valueStream()
+        .filter(
+            each ->
+                each.path("RepoTags")
+                    .valueStream()
+                    .anyMatch(tag -> PinnedImage.isTag(tag.asText())))
+        .flatMap(each -> find(each.path("Id").asText()).stream())
+        .toList();
   }
 
   /** With containerd, a name with a digest may be among the tags. */

@@ -239,12 +239,17 @@ final class EngineApi implements Closeable {
     }
   }
 
-  private boolean isListening() {
+  /** Opens a connection that is not in the pool. */
+  SocketChannel connect() throws IOException {
     SocketAddress address =
         "unix".equals(engine.getScheme())
             ? UnixDomainSocketAddress.of(engine.getPath())
             : new InetSocketAddress(engine.getHost(), engine.getPort());
-    try (SocketChannel fresh = SocketChannel.open(address)) {
+    return SocketChannel.open(address);
+  }
+
+  private boolean isListening() {
+    try (SocketChannel fresh = connect()) {
       return fresh.isConnected();
     } catch (IOException e) {
       return false;

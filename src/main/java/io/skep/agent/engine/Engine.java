@@ -124,6 +124,24 @@ public interface Engine {
     throw EngineException.refused("its engine keeps no volumes on a disk");
   }
 
+  /** Returns why an image could not be pulled, without pulling it; empty if it could. */
+  default Optional<String> askRegistry(String image, @Nullable String registryAuth) {
+    throw EngineException.refused("its engine asks no registries");
+  }
+
+  /** The way of images to other nodes and from them; empty if it keeps none on a disk. */
+  default Optional<ImageExchange> exchange() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the name under which a container is to be created from the image of a spec. Throws
+   * {@link EngineException} if that must not be.
+   */
+  default String runnable(String image) {
+    return image;
+  }
+
   /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
   boolean isRemoteVolume(String name);
 

@@ -44,7 +44,13 @@ public record ImageDirectory(Path host) {
     return onHost(root).filter(folder -> Files.isDirectory(folder.resolve(CONTENT)));
   }
 
-  private static boolean usesContainerd(JsonNode info) {
+  /** Returns the directory with containerd's blobs, given what {@link #of} has found. */
+  public static Path blobs(Path directory) {
+    return directory.resolve(CONTENT).resolve("blobs/sha256");
+  }
+
+  /** Whether an engine with this {@code /info} has containerd's image store. */
+  public static boolean usesContainerd(JsonNode info) {
     return info.path("DriverStatus")
         .valueStream()
         .anyMatch(pair -> pair.path(1).asText().startsWith("io.containerd.snapshotter."));

@@ -3,6 +3,7 @@ package io.skep.agent.engine;
 import io.skep.model.image.LocalImage;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,11 @@ public interface ImageStore {
 
   /** Finds an image by a name or its id. */
   Optional<LocalImage> find(String reference);
+
+  /** The images that have a tag under which a pinned image is kept. */
+  default List<LocalImage> pinned() {
+    return List.of();
+  }
 
   /** The ids of the images of all containers, running or not. */
   Set<String> inUse();

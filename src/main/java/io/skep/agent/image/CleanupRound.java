@@ -32,6 +32,9 @@ record CleanupRound(
   /** Returns why the disk is still full; empty if it is not. */
   Optional<String> run(Instant now) throws InterruptedException {
     Set<String> inUse = store.inUse();
+    store.pinned().stream()
+        .filter(image -> image.isOnlyPinned() && images.ledger().get(image.id()).isEmpty())
+        .forEach(image -> images.ledger().pulled(image, image.tags().getFirst(), true, now));
     images.ledger().seenInUse(inUse, now);
     try {
       return settings.rule().isFull(disk.get()) ? ifFull(clean(inUse)) : Optional.empty();

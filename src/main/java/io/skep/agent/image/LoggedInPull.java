@@ -32,6 +32,23 @@ public final class LoggedInPull {
     }
   }
 
+  /** Behaves like {@link Engine#askRegistry}, with the logins that a pull would try. */
+  public static Optional<String> ask(
+      Engine engine, NodeLogins logins, String image, @Nullable String stored) {
+    try {
+      NodeLogins.Tried<Optional<String>> tried =
+          logins.trying(
+              image,
+              Objects.requireNonNullElse(stored, ""),
+              login -> engine.askRegistry(image, login.isEmpty() ? null : login),
+              error -> error.filter(words -> PullFailure.ofAnswer(words).mayBeLogin()).isPresent());
+      return tried.result().map(words -> words + tried.remark());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unavailable("given up while a credential helper runs", e);
+    }
+  }
+
   /** Returns the words with which the registry refuses the login, and throws other failures. */
   private static Optional<String> refusal(
       Engine engine, String image, String login, Runnable answered) {

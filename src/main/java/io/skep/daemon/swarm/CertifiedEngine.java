@@ -8,6 +8,7 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
+import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
@@ -166,6 +167,21 @@ final class CertifiedEngine implements Engine {
   @Override
   public boolean isRemoteVolume(String name) {
     return engine.isRemoteVolume(name);
+  }
+
+  @Override
+  public Optional<String> askRegistry(String image, @Nullable String registryAuth) {
+    return LoggedInPull.ask(engine, logins, image, registryAuth);
+  }
+
+  @Override
+  public Optional<ImageExchange> exchange() {
+    return engine.exchange();
+  }
+
+  @Override
+  public String runnable(String image) {
+    return engine.runnable(image);
   }
 
   @Override

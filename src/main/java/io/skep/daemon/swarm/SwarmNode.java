@@ -5,6 +5,7 @@ import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.image.ImageCarrier;
 import io.skep.agent.move.VolumeMoves;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.transfer.Carrier;
@@ -90,7 +91,7 @@ public final class SwarmNode implements AutoCloseable {
       ControlClient client =
           ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
-      List<Carrier<?>> carriers = List.of(moves);
+      List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified));
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(

@@ -2,6 +2,7 @@ package io.skep.model.image;
 
 import io.skep.model.spec.container.ImageName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An image on a node's engine.
@@ -18,8 +19,17 @@ public record LocalImage(String id, List<String> tags, List<String> digests, Str
     digests = digests.stream().distinct().sorted().toList();
   }
 
+  /** Whether it has no tags but those under which pinned images are kept. */
+  public boolean isOnlyPinned() {
+    return !tags.isEmpty() && tags.stream().allMatch(PinnedImage::isTag);
+  }
+
   /** Whether the image of a spec may mean this one. Beside a digest, the name does not count. */
   public boolean answersTo(String reference) {
+    Optional<PinnedImage> pinned = PinnedImage.of(reference);
+    if (pinned.isPresent()) {
+      return tags.contains(pinned.get().tag());
+    }
     int at = reference.indexOf('@');
     if (at >= 0) {
       String digest = reference.substring(at + 1);

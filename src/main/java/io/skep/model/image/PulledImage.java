@@ -43,6 +43,9 @@ public record PulledImage(
 
   /** Whether the node's own pulls explain all that the engine shows of the image. */
   public boolean explains(LocalImage image) {
+    if (image.isOnlyPinned()) {
+      return true; // It was received, or is an old build that has lost its own tag.
+    }
     if (image.digests().isEmpty()) {
       // A pull leaves a digest and a load does not, but containerd drops it when the tag moves on.
       return image.tags().isEmpty() && references.stream().noneMatch(name -> name.contains("@"));

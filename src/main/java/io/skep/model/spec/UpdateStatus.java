@@ -24,6 +24,8 @@ public record UpdateStatus(
   /** The same for one that had failed, which only the next deployment starts. */
   public static final String HAD_FAILED = "deployment taken back; it had failed before";
 
+  private static final String HAS_IMAGE = "; the nodes have its image";
+
   /** Creates a status. */
   public UpdateStatus(
       UpdateState state,
@@ -31,5 +33,15 @@ public record UpdateStatus(
       @Nullable Instant completedAt,
       @Nullable String message) {
     this(state.toString(), startedAt, completedAt, message);
+  }
+
+  /** Returns it with the note that its nodes have an image that is pinned by its ID. */
+  public UpdateStatus withImage() {
+    return new UpdateStatus(state, startedAt, completedAt, message + HAS_IMAGE);
+  }
+
+  /** Whether it has that note. */
+  public boolean hasImage() {
+    return message != null && message.endsWith(HAS_IMAGE);
   }
 }

@@ -6,4 +6,39 @@ import org.jspecify.annotations.Nullable;
 
 /** Processor architecture and operating system. */
 @DockerJson
-public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nullable String os) {}
+public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nullable String os) {
+  /** Whether an image for this platform suits a node with that one. An absent part suits all. */
+  public boolean suits(Platform node) {
+    return suits(usual(architecture), usual(node.architecture))
+        && suits(orEmpty(os), orEmpty(node.os));
+  }
+
+  private static boolean suits(String wanted, String has) {
+    return wanted.isEmpty() || wanted.equals(has);
+  }
+
+  /**
+   * Returns what a spec asks for if its image has this platform. Nodes report armv7l and the like,
+   * and run 32-bit images on 64 bits, so these architectures are left open.
+   */
+  public Platform asConstraint() {
+    return orEmpty(architecture).matches("|arm|386") ? new Platform(null, os) : this;
+  }
+
+  /** Returns it as in {@code linux/amd64}. */
+  public String words() {
+    return orEmpty(os) + "/" + usual(architecture);
+  }
+
+  private static String usual(@Nullable String architecture) {
+    return switch (orEmpty(architecture)) {
+      case "x86_64" -> "amd64";
+      case "aarch64" -> "arm64";
+      default -> orEmpty(architecture);
+    };
+  }
+
+  private static String orEmpty(@Nullable String text) {
+    return text == null ? "" : text;
+  }
+}

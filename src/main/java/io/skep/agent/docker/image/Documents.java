@@ -1,0 +1,54 @@
+package io.skep.agent.docker.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.Sha256;
+import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+
+/** The configurations and manifests of images. */
+final class Documents {
+  static final ObjectMapper JSON = PlainJson.MAPPER;
+  static final String PLAIN_LAYER = "application/vnd.oci.image.layer.v1.tar";
+  static final int LARGEST = 4 << 20;
+
+  private Documents() {}
+
+  static String digest(byte[] bytes) {
+    return "sha256:" + HexFormat.of().formatHex(Sha256.of(bytes));
+  }
+
+  /** Returns the name of the file for a digest; throws if it is none. */
+  static String hex(String digest) throws IOException {
+    if (!digest.matches("sha256:[0-9a-f]{64}")) {
+      throw new IOException("digest: " + PlainText.quoted(digest) + " (expected: a SHA-256)");
+    }
+    return digest.substring("sha256:".length());
+  }
+
+  /** Reads the document with this digest from a directory. */
+  static byte[] read(Path directory, String digest) throws IOException {
+    try (InputStream in = Files.newInputStream(directory.resolve(hex(digest)))) {
+      byte[] bytes = in.readNBytes(LARGEST);
+      if (!digest(bytes).equals(digest)) {
+        throw new IOException(digest + " is damaged");
+      }
+      return bytes;
+    }
+  }
+
+  /** Returns the digests of the layers in a configuration, as they are without compression. */
+  static List<String> layersOf(byte[] config) throws IOException {
+    return texts(JSON.readTree(config).at("/rootfs/diff_ids"));
+  }
+
+  static List<String> texts(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).toList();
+  }
+}

@@ -1,0 +1,123 @@
+package io.skep.agent.docker.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.ImageExchange.Layer;
+import io.skep.agent.engine.ImageExchange.Sink;
+import io.skep.agent.engine.ImageExchange.Source;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Reads an image through {@code docker save}, which works with any store and on any host. The
+ * archive has its table of contents at the end, so it is fetched twice rather than kept on a disk.
+ */
+final class ExportedImage implements Source {
+  private static final int MOST_DOCUMENTS = 16 << 20;
+  private static final int MOST_ENTRIES = 10_000;
+
+  private final Supplier<InputStream> export;
+  private final byte[] config;
+  private final List<Layer> layers = new ArrayList<>();
+  private final Map<String, Layer> byFile = new HashMap<>();
+
+  ExportedImage(Supplier<InputStream> export) throws IOException {
+    this.export = export;
+    Map<String, Tar.Entry> entries = new HashMap<>();
+    Map<String, byte[]> starts = new HashMap<>();
+    int[] room = {MOST_DOCUMENTS};
+    read(
+        (entry, in) -> {
+          byte[] start = in.readNBytes((int) Math.min(entry.size(), 1));
+          if (start.length == 1
+              && (start[0] == '{' || start[0] == '[')
+              && entry.size() <= Math.min(room[0], Documents.LARGEST)) {
+            start = Arrays.copyOf(start, (int) entry.size());
+            room[0] -= in.readNBytes(start, 1, start.length - 1);
+          } else if (entry.size() >= 4) {
+            start = Arrays.copyOf(start, 1 + 3);
+            in.readNBytes(start, 1, 3);
+          }
+          if (entries.size() < MOST_ENTRIES) {
+            entries.put(entry.name(), entry);
+            starts.put(entry.name(), start);
+          }
+          return start.length;
+        });
+    JsonNode manifest = Documents.JSON.readTree(get(starts, "manifest.json")).path(0);
+    config = get(starts, manifest.path("Config").asText());
+    List<String> plain = Documents.layersOf(config);
+    List<String> files = Documents.texts(manifest.path("Layers"));
+    if (plain.size() != files.size()) {
+      throw new IOException("the engine's archive lacks layers of the image");
+    }
+    for (int i = 0; i < files.size(); i++) {
+      String link = get(entries, files.get(i)).link();
+      String file = link.isEmpty() ? files.get(i) : link.replaceFirst("^\\.\\./", "");
+      String compression = compression(get(starts, file));
+      Layer layer =
+          new Layer(
+              compression.isEmpty() ? plain.get(i) : file.replaceFirst(".*/", "sha256:"),
+              Documents.PLAIN_LAYER + compression,
+              get(entries, file).size());
+      layers.add(layer);
+      byFile.put(file, layer);
+    }
+  }
+
+  private static String compression(byte[] start) {
+    String magic = HexFormat.of().formatHex(start);
+    return magic.startsWith("1f8b08") ? "+gzip" : magic.equals("28b52ffd") ? "+zstd" : "";
+  }
+
+  private static <T> T get(Map<String, T> files, String name) throws IOException {
+    return Optional.ofNullable(files.get(name))
+        .orElseThrow(() -> new IOException("the engine's archive of the image lacks " + name));
+  }
+
+  private void read(Tar.Visitor visitor) throws IOException {
+    try (InputStream archive = export.get()) {
+      Tar.read(new BufferedInputStream(archive, 128 * 1024), visitor);
+    }
+  }
+
+  @Override
+  public byte[] config() {
+    return config.clone();
+  }
+
+  @Override
+  public List<Layer> layers() {
+    return List.copyOf(layers);
+  }
+
+  @Override
+  public void write(Set<Layer> wanted, Sink sink) throws IOException {
+    Set<Layer> left = new HashSet<>(wanted);
+    if (left.isEmpty()) {
+      return;
+    }
+    read(
+        (entry, in) -> {
+          Layer layer = byFile.get(entry.name());
+          if (layer == null || !left.remove(layer)) {
+            return 0;
+          }
+          Tar.copy(in, sink.layer(layer), layer.size(), Tar.buffer());
+          return layer.size();
+        });
+    if (!left.isEmpty()) {
+      throw new IOException("the image has changed while it was read");
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package io.skep.agent.docker.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.ImageExchange;
+import io.skep.agent.engine.ImageExchange.Layer;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * One call of {@code docker load}, with an archive that is written as its layers come. The engine
+ * accepts one without the layers that it has. The archive names no tag, so a sender cannot replace
+ * other images.
+ *
+ * <p>It has a connection of its own, as an engine that fails stops reading, and only its answer
+ * says why.
+ */
+final class ImageLoad implements ImageExchange.Load {
+  private static final int LONGEST_ANSWER = 64 * 1024;
+  private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+
+  private final SocketChannel engine;
+  private final OutputStream out;
+  private final Set<Layer> missing;
+  private final Map<String, byte[]> documents;
+  private final Loaded loaded;
+  private int padding;
+
+  /** Is told what the engine has said at the end. */
+  interface Loaded {
+    /**
+     * Gives the image its tag, or removes what is left of it.
+     *
+     * @param error empty if the engine has taken the image
+     */
+    void ended(String error) throws IOException;
+  }
+
+  /**
+   * Begins the call.
+   *
+   * @param documents the files of the archive besides the layers
+   */
+  ImageLoad(
+      SocketChannel engine,
+      String path,
+      Set<Layer> missing,
+      Map<String, byte[]> documents,
+      Loaded loaded)
+      throws IOException {
+    this.engine = engine;
+    this.missing = missing;
+    this.documents = documents;
+    this.loaded = loaded;
+    this.out = new ToEngine(Channels.newOutputStream(engine));
+    long length =
+        Stream.concat(
+                    missing.stream().map(Layer::size),
+                    documents.values().stream().map(it -> (long) it.length))
+                .mapToLong(size -> Tar.header("", 0).length + size + Tar.padding(size))
+                .sum()
+            + Tar.end().length;
+    out.write(
+        ("POST %s HTTP/1.0\r\nHost: docker\r\nContent-Type: application/x-tar\r\n"
+                + "Content-Length: %d\r\n\r\n")
+            .formatted(path, length)
+            .getBytes(UTF_8));
+  }
+
+  /** Returns the documents for the classic store. */
+  static Map<String, byte[]> classic(byte[] config, List<Layer> layers) throws IOException {
+    ArrayNode manifest = Documents.JSON.createArrayNode();
+    ArrayNode files =
+        manifest.addObject().put("Config", file(Documents.digest(config))).putArray("Layers");
+    for (Layer layer : layers) {
+      files.add(file(layer.digest()));
+    }
+    return Map.of(file(Documents.digest(config)), config, "manifest.json", bytes(manifest));
+  }
+
+  /** Returns the manifest for containerd's store; its digest becomes the image's ID there. */
+  static byte[] manifest(byte[] config, List<Layer> layers) {
+    ObjectNode manifest =
+        Documents.JSON.createObjectNode().put("schemaVersion", 2).put("mediaType", MANIFEST);
+    describe(manifest.putObject("config"), "application/vnd.oci.image.config.v1+json", config);
+    ArrayNode all = manifest.putArray("layers");
+    for (Layer layer : layers) {
+      String compression = layer.type().replaceFirst("^.*?(?:[.+](gzip|zstd))?$", "$1");
+      all.addObject()
+          .put(
+              "mediaType", Documents.PLAIN_LAYER + (compression.isEmpty() ? "" : "+" + compression))
+          .put("digest", layer.digest())
+          .put("size", layer.size());
+    }
+    return bytes(manifest);
+  }
+
+  /** Returns the documents for containerd's store. */
+  static Map<String, byte[]> containerd(byte[] config, byte[] manifest) throws IOException {
+    ObjectNode index = Documents.JSON.createObjectNode().put("schemaVersion", 2);
+    describe(index.putArray("manifests").addObject(), MANIFEST, manifest);
+    return Map.of(
+        file(Documents.digest(config)),
+        config,
+        file(Documents.digest(manifest)),
+        manifest,
+        "index.json",
+        bytes(index),
+        "oci-layout",
+        "{\"imageLayoutVersion\":\"1.0.0\"}".getBytes(UTF_8));
+  }
+
+  private static void describe(ObjectNode descriptor, String type, byte[] content) {
+    descriptor
+        .put("mediaType", type)
+        .put("digest", Documents.digest(content))
+        .put("size", content.length);
+  }
+
+  private static byte[] bytes(JsonNode json) {
+    return json.toString().getBytes(UTF_8);
+  }
+
+  private static String file(String digest) throws IOException {
+    return "blobs/sha256/" + Documents.hex(digest);
+  }
+
+  @Override
+  public Set<Layer> missing() {
+    return missing;
+  }
+
+  @Override
+  public OutputStream layer(Layer layer) throws IOException {
+    begin(file(layer.digest()), layer.size());
+    return out;
+  }
+
+  private void begin(String name, long size) throws IOException {
+    out.write(new byte[padding]);
+    out.write(Tar.header(name, size));
+    padding = Tar.padding(size);
+  }
+
+  @Override
+  public void finish() throws IOException {
+    for (Map.Entry<String, byte[]> document : documents.entrySet()) {
+      begin(document.getKey(), document.getValue().length);
+      out.write(document.getValue());
+    }
+    out.write(new byte[padding + Tar.end().length]);
+    loaded.ended(error(answer()));
+  }
+
+  private String answer() throws IOException {
+    ByteBuffer answer = ByteBuffer.allocate(LONGEST_ANSWER);
+    try {
+      int read = 0;
+      while (read >= 0 && answer.hasRemaining()) {
+        read = engine.read(answer);
+      }
+    } catch (SocketException reset) {
+      // An engine that has left a part of the archive unread ends its answer like this.
+      if (answer.position() == 0) {
+        throw reset;
+      }
+    }
+    return new String(answer.array(), 0, answer.position(), UTF_8);
+  }
+
+  /** Reads an answer. With containerd, a layer that cannot be unpacked is only a line of output. */
+  static String error(String answer) throws IOException {
+    String[] parts = answer.split("\r\n\r\n", 2);
+    String body = parts.length == 2 ? parts[1].strip() : "";
+    if (!body.startsWith("{")) {
+      return body.isEmpty() ? "it has closed the connection" : body;
+    }
+    boolean isLoaded = false;
+    for (JsonNode line :
+        Documents.JSON.readerFor(JsonNode.class).<JsonNode>readValues(body).readAll()) {
+      String said = line.path("stream").asText();
+      String error =
+          line.at("/errorDetail/message")
+              .asText(line.path("message").asText(said.startsWith("Error") ? said : ""));
+      if (!error.isEmpty()) {
+        return error.strip();
+      }
+      isLoaded |= said.startsWith("Loaded image");
+    }
+    return isLoaded ? "" : "it has not confirmed the image";
+  }
+
+  @Override
+  public void close() throws IOException {
+    engine.close();
+  }
+
+  /** Turns a broken connection into the engine's reason. */
+  private final class ToEngine extends FilterOutputStream {
+    ToEngine(OutputStream socket) {
+      super(socket);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      try {
+        out.write(bytes, from, length);
+      } catch (IOException broken) {
+        if (engine.isOpen()) {
+          loaded.ended(error(answer()));
+        }
+        throw broken;
+      }
+    }
+  }
+}

@@ -1,0 +1,200 @@
+package io.skep.agent.image;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.ImageExchange;
+import io.skep.agent.engine.ImageExchange.Layer;
+import io.skep.agent.engine.ImageExchange.Source;
+import io.skep.agent.transfer.Carrier;
+import io.skep.agent.transfer.Link;
+import io.skep.model.image.PinnedImage;
+import io.skep.protocol.ImageCargo;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
+
+/**
+ * Sends an image from one engine to another. The sender offers its configuration and the list of
+ * its layers, the receiver says which of these it lacks, and the sender writes those. The receiver
+ * trusts nothing: the configuration must have the ID, and its engine checks the layers against it.
+ * Nothing is kept in memory or on a disk on the way.
+ */
+public final class ImageCarrier implements Carrier<ImageCargo> {
+  private static final int LARGEST_CONFIG = 4 << 20;
+  private static final int MOST_LAYERS = 500;
+  private static final long LARGEST_LAYER = 1L << 40;
+  private static final int MOST_DOUBTFUL = 100;
+
+  /** How long an engine may take to begin, or to take more bytes. */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /**
+   * An engine that exports or unpacks says nothing meanwhile. It gets a second for this many bytes.
+   */
+  private static final long SLOWEST = 1 << 20;
+
+  private final Engine engine;
+
+  /** The images whose last transfer has failed midway, perhaps because their files were misread. */
+  private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
+
+  /** Creates it for a node's engine. */
+  public ImageCarrier(Engine engine) {
+    this.engine = engine;
+  }
+
+  @Override
+  public Class<ImageCargo> kind() {
+    return ImageCargo.class;
+  }
+
+  private ImageExchange exchange() throws IOException {
+    return engine.exchange().orElseThrow(() -> new IOException("its engine keeps no images"));
+  }
+
+  @Override
+  public void send(ImageCargo cargo, Link link) throws IOException {
+    DataOutputStream out = new DataOutputStream(link.out());
+    DataInputStream in = new DataInputStream(link.in());
+    try (Stall stall = new Stall(PATIENCE.multipliedBy(10))) {
+      stall.guard(
+          () -> {
+            boolean exported = doubtful.remove(cargo.image());
+            Source source = exchange().open(cargo.image(), exported);
+            List<Layer> layers = source.layers();
+            offer(source.config(), layers, out);
+            Set<Layer> wanted = new LinkedHashSet<>();
+            for (Layer layer : layers) {
+              if (in.readBoolean()) {
+                wanted.add(layer);
+              }
+            }
+            if (!exported && doubtful.size() < MOST_DOUBTFUL) {
+              doubtful.add(cargo.image());
+            }
+            Duration work = time(layers);
+            stall.allow(work);
+            OutputStream watched = new Counted(out, _ -> stall.allow(work));
+            source.write(
+                wanted,
+                layer -> {
+                  out.writeInt(layers.indexOf(layer));
+                  return watched;
+                });
+            out.flush();
+            stall.allow(work.plus(PATIENCE));
+            in.readBoolean();
+            doubtful.remove(cargo.image());
+          });
+    }
+  }
+
+  private static void offer(byte[] config, List<Layer> layers, DataOutputStream out)
+      throws IOException {
+    out.writeInt(config.length);
+    out.write(config);
+    out.writeInt(layers.size());
+    for (Layer layer : layers) {
+      out.writeUTF(layer.digest());
+      out.writeUTF(layer.type());
+      out.writeLong(layer.size());
+    }
+    out.flush();
+  }
+
+  @Override
+  public void receive(ImageCargo cargo, Link link) throws IOException {
+    DataOutputStream out = new DataOutputStream(link.out());
+    DataInputStream in = new DataInputStream(link.in());
+    byte[] config = in.readNBytes((int) within(in.readInt(), LARGEST_CONFIG, "configuration"));
+    List<Layer> layers = new ArrayList<>();
+    for (long left = within(in.readInt(), MOST_LAYERS, "layers"); left > 0; left--) {
+      layers.add(
+          new Layer(in.readUTF(), in.readUTF(), within(in.readLong(), LARGEST_LAYER, "layer")));
+    }
+    try (Stall stall = new Stall(PATIENCE)) {
+      stall.guard(
+          () -> {
+            try (ImageExchange.Load load = exchange().load(cargo.image(), config, layers)) {
+              for (Layer layer : layers) {
+                out.writeBoolean(load.missing().contains(layer));
+              }
+              out.flush();
+              take(layers, load, in, link, stall);
+              stall.allow(time(load.missing()));
+              load.finish();
+            }
+          });
+    }
+    out.writeBoolean(true);
+  }
+
+  private static void take(
+      List<Layer> layers, ImageExchange.Load load, DataInputStream in, Link link, Stall stall)
+      throws IOException {
+    Set<Layer> left = new HashSet<>(load.missing());
+    long total = size(left);
+    long done = 0;
+    byte[] buffer = new byte[128 * 1024];
+    link.progress(0, total);
+    while (!left.isEmpty()) {
+      stall.suspend();
+      Layer layer = layers.get((int) within(in.readInt(), layers.size() - 1L, "number of a layer"));
+      if (!left.remove(layer)) {
+        throw new IOException("a layer was sent that was not asked for");
+      }
+      stall.allow(PATIENCE);
+      OutputStream out = load.layer(layer);
+      for (long rest = layer.size(); rest > 0; ) {
+        int length = (int) Math.min(rest, buffer.length);
+        stall.suspend(); // The sender watches its own engine.
+        in.readFully(buffer, 0, length);
+        stall.allow(PATIENCE);
+        out.write(buffer, 0, length);
+        rest -= length;
+        done += length;
+        link.progress(done, total);
+      }
+    }
+  }
+
+  private static long size(Collection<Layer> layers) {
+    return layers.stream().mapToLong(Layer::size).sum();
+  }
+
+  private static Duration time(Collection<Layer> layers) {
+    return PATIENCE.plusSeconds(size(layers) / SLOWEST);
+  }
+
+  private static long within(long value, long most, String what) throws IOException {
+    if (value < 0 || value > most) {
+      throw new IOException("%s of the image: %d (expected: 0 to %d)".formatted(what, value, most));
+    }
+    return value;
+  }
+
+  private static final class Counted extends FilterOutputStream {
+    private final IntConsumer written;
+
+    Counted(OutputStream out, IntConsumer written) {
+      super(out);
+      this.written = written;
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      out.write(bytes, from, length);
+      written.accept(length);
+    }
+  }
+}
