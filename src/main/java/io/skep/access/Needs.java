@@ -1,6 +1,7 @@
 package io.skep.access;
 
 import io.skep.model.Immutable;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -47,6 +48,8 @@ public final class Needs {
     if (task.containerSpec() != null) {
       actions.addAll(uses(task.containerSpec(), references));
     }
+    PinnedImage.of(spec.image())
+        .ifPresent(image -> actions.addAll(ImageNames.toUse(image.repository(), old)));
     AnonymousVolumes.adopted(spec.labels()).stream()
         .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
         .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));

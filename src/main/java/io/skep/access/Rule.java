@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * A set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
  * read,update:service:team=a}. A star stands for all verbs or kinds. An object must have all the
- * labels. The name of a volume may end with a star.
+ * labels. The name of a volume or an image may end with a star.
  *
  * @param text as its author wrote it, which is also its stored and shown form
  */
@@ -88,6 +88,9 @@ public record Rule(
             wanted -> {
               String value = given.get(wanted.getKey());
               return wanted.getValue().equals(value)
+                  || (kind == Kind.IMAGE
+                      && value != null
+                      && ImageNames.fits(value, wanted.getValue()))
                   || (kind == Kind.VOLUME
                       && value != null
                       && VolumeNames.fits(value, wanted.getValue()));

@@ -43,6 +43,7 @@ public final class UselessRules {
     }
     return switch (kind) {
       case VOLUME -> "no labels, or use:volume:name=NAME, where NAME may end with *";
+      case IMAGE -> "no labels, or use:image:name=NAME, where NAME may end with *";
       case HISTORY -> "no labels, or the verb read";
       case NODE -> "no labels for privileged:node";
       default -> "no labels, as " + kind + " has none";
@@ -59,11 +60,11 @@ public final class UselessRules {
           case SERVICE, NETWORK, SECRET, CONFIG, CLUSTER_VOLUME -> true;
           case NODE -> verb != Verb.PRIVILEGED;
           case HISTORY -> verb == Verb.READ;
-          case VOLUME ->
+          case VOLUME, IMAGE ->
               verb == Verb.USE
                   && labels.size() == 1
                   && VolumeNames.isPattern(labels.getOrDefault(VolumeNames.LABEL, ""));
-          case SWARM, ACCESS, CONTAINER, IMAGE, HOST -> false;
+          case SWARM, ACCESS, CONTAINER, HOST -> false;
         };
   }
 
@@ -79,8 +80,7 @@ public final class UselessRules {
       case HISTORY -> allBut(Verb.LOGS, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
       case ACCESS -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.APPROVE);
       case CONTAINER -> allBut(Verb.USE, Verb.APPROVE);
-      case IMAGE -> EnumSet.of(Verb.READ, Verb.DELETE);
-      case VOLUME -> EnumSet.of(Verb.READ, Verb.DELETE, Verb.USE);
+      case IMAGE, VOLUME -> EnumSet.of(Verb.READ, Verb.DELETE, Verb.USE);
       case HOST -> EnumSet.of(Verb.PRIVILEGED);
     };
   }

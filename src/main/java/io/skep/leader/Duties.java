@@ -34,6 +34,7 @@ import io.skep.orchestrator.runtime.SchedulerActor;
 import io.skep.orchestrator.volume.VolumePlanner;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.TransferProgress;
 import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
@@ -78,7 +79,8 @@ public final class Duties {
       List<Discovery> places,
       CompletionStage<LastOutput> output,
       AgentQuestions questions,
-      Function<LiveView, Runnable> packetSizes) {}
+      Function<LiveView, Runnable> packetSizes,
+      TransferProgress progress) {}
 
   /**
    * What duties need from the daemon, which outlives its swarms.
@@ -149,6 +151,8 @@ public final class Duties {
         Duty.of(
             "pulls-ahead",
             _ -> OwnThreads.of(failed -> PullsAhead.lead(term, manager.questions(), failed))));
+    ImageSending images = new ImageSending(term, manager.questions(), manager.progress());
+    all.add(Duty.of("images", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {
       all.add(discovery(term, manager));

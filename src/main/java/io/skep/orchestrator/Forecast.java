@@ -99,6 +99,15 @@ public final class Forecast {
       Duration after,
       List<LeftData> leftBehind,
       boolean canary) {
+    /** Returns the nodes on which these actions start tasks. */
+    public static List<NodeId> startsOn(List<Move> moves) {
+      return moves.stream()
+          .filter(move -> move.kind() == Kind.START)
+          .flatMap(move -> Stream.ofNullable(move.node()))
+          .distinct()
+          .toList();
+    }
+
     /** The kind of action. */
     public enum Kind {
       /** A task is created and assigned. */
@@ -186,6 +195,7 @@ public final class Forecast {
     long most = MOST_ROUNDS + ROUNDS_PER_TASK * tasks;
     for (long round = 0; round < most && effort.goesOn().getAsBoolean(); round++) {
       long before = swarm.view().index();
+      new InstantImages().plan(swarm.view(), id, now).orders().forEach(this::carryOut);
       Plan plan = planner.plan(swarm.view(), now);
       plan.orders().stream().filter(PlannedCommand::creates).forEach(this::carryOut);
       plan.orders().stream()

@@ -4,6 +4,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.PullPolicy;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
@@ -40,6 +41,7 @@ public record NextImage(String image, List<NodeId> nodes) {
         || template == null
         || image == null
         || !isPulledAhead(template, image)
+        || PinnedImage.of(image).isPresent()
         || service.hasSettled()
         || service.hasPaused()) {
       return Optional.empty();

@@ -104,7 +104,9 @@ final class RollingUpdate {
       transitions.begin();
     }
     dirty.forEach(this::finish);
-    start(slots, others);
+    if (ImageWait.awaited(service.view(), service.id(), service.service()).isEmpty()) {
+      start(slots, others);
+    }
   }
 
   /** Plans what concerns only this slot, and returns its load; empty if a failure in it counts. */

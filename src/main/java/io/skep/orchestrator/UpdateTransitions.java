@@ -36,6 +36,14 @@ record UpdateTransitions(
    * Pauses the update or rolls it back, because this task has ended early or is past its deadline.
    */
   void fail(SlotTask task, boolean endedEarly) {
+    order(
+        failure(
+            endedEarly ? "failure or early termination of task " + task.id() : limit.reason(task)),
+        task.entry().index());
+  }
+
+  /** Returns the command that pauses the update or rolls it back. */
+  ServiceCommand failure(String reason) {
     boolean rollBack = FailureAction.ROLLBACK.is(config.failureAction());
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     boolean fallsBack =
@@ -47,9 +55,7 @@ record UpdateTransitions(
     String message =
         words
             + " due to "
-            + (endedEarly
-                ? "failure or early termination of task " + task.id()
-                : limit.reason(task))
+            + reason
             + obstacle.map(why -> "; it cannot be rolled back: " + why.message()).orElse("");
     UpdateState state =
         rollingBack
@@ -57,16 +63,10 @@ record UpdateTransitions(
             : canFallBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
     Instant start = status == null ? null : status.startedAt();
     UpdateStatus next = new UpdateStatus(state, start, null, message);
-    if (canFallBack) {
-      order(
-          new FallBackService(
-              service.service().revision(),
-              next,
-              RollbackLogin.stays(service.view(), service.id())),
-          task.entry().index());
-    } else {
-      set(next, task.entry().index());
-    }
+    long revision = service.service().revision();
+    return canFallBack
+        ? new FallBackService(revision, next, RollbackLogin.stays(service.view(), service.id()))
+        : new SetUpdateStatus(revision, next);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.ConstraintEnforcer;
+import io.skep.orchestrator.InstantImages;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
 import io.skep.orchestrator.TrialSwarm;
@@ -36,6 +37,7 @@ final class Replay {
   private final ReplayedAgents agents;
   private final Scheduler scheduler;
   private final Planning<ServiceId> services;
+  private final Planning<ServiceId> images;
   private final Planning<ServiceId> reaper;
   private final Planning<NodeId> nodes;
   private final Planning<ServiceId> schedules;
@@ -68,6 +70,7 @@ final class Replay {
     this.scheduler = Scheduler.of(view);
     ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), pace.limits());
     this.services = new Planning<>(planner, swarm, time, agents, this::wake);
+    this.images = new Planning<>(new InstantImages(), swarm, time, agents, this::wake);
     this.reaper = new Planning<>(new TaskReaper(pace.limits()), swarm, time, agents, this::wake);
     this.nodes = new Planning<>(new ConstraintEnforcer(), swarm, time, agents, this::wake);
     ChangedSchedules cron = new ChangedSchedules(new CronPlanner(pace.limits()), changed);
@@ -133,6 +136,7 @@ final class Replay {
     course.happened(before, after, event);
     agents.follow(after, event);
     services.follow(before, after, event);
+    images.follow(before, after, event);
     reaper.follow(before, after, event);
     nodes.follow(before, after, event);
     schedules.follow(before, after, event);
@@ -166,6 +170,7 @@ final class Replay {
     waking = false;
     nodes.run();
     services.run();
+    images.run();
     reaper.run();
     schedules.run();
     automation.catchUp();

@@ -10,6 +10,7 @@ import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.TaskLogs;
+import io.skep.protocol.TransferProgress;
 import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
@@ -31,7 +32,8 @@ public record ActiveSwarm(
     Questions questions,
     Optional<LastOutput> output,
     AgentQuestions agents,
-    LoginCheck logins) {
+    LoginCheck logins,
+    TransferProgress progress) {
   /** A manager with the default limits, which keeps no output of tasks. */
   public ActiveSwarm(
       LiveView view,
@@ -59,7 +61,8 @@ public record ActiveSwarm(
         new Questions(Limits.DEFAULT),
         Optional.empty(),
         AgentQuestions.NONE,
-        LoginCheck.NONE);
+        LoginCheck.NONE,
+        new TransferProgress());
   }
 
   /** The limits of this manager. */

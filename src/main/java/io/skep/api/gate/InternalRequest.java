@@ -47,6 +47,18 @@ public final class InternalRequest {
         .thenApply(answer -> JSON.convertValue(answer.get(), type));
   }
 
+  /** Like {@link #ask}, for a caller that knows that this node is a manager. */
+  public static <T extends Record> CompletionStage<T> ask(
+      ActiveSwarm swarm,
+      Principal principal,
+      String path,
+      Record body,
+      Handler here,
+      Class<T> type) {
+    return exchange(swarm, principal, path, body, request -> swarm.leader().lead(request, here))
+        .thenApply(answer -> JSON.convertValue(answer.get(), type));
+  }
+
   /** Returns the response with a record for the manager that has asked. */
   public static ApiResponse answer(Record body) {
     return ApiResponse.json(200, JSON.valueToTree(body));
@@ -54,9 +66,14 @@ public final class InternalRequest {
 
   private static CompletionStage<Supplier<JsonNode>> exchange(
       Gate gate, Principal principal, String path, Record body, Handler here) {
+    return exchange(gate.manager(), principal, path, body, gate.leading(here));
+  }
+
+  private static CompletionStage<Supplier<JsonNode>> exchange(
+      ActiveSwarm swarm, Principal principal, String path, Record body, Handler leader) {
     ApiRequest request =
         new ApiRequest(
-            gate.manager().ids().next(),
+            swarm.ids().next(),
             principal,
             Instant.now(),
             ApiVersion.MAXIMUM,
@@ -69,7 +86,7 @@ public final class InternalRequest {
             Headers.NONE,
             Json.line(JSON.valueToTree(body)));
     return CompletableFuture.completedFuture(request)
-        .thenCompose(gate.leading(here)::handle)
+        .thenCompose(leader::handle)
         .thenApply(
             answer -> {
               if (!(answer.body() instanceof ApiResponse.Whole(ByteString bytes))) {

@@ -26,7 +26,8 @@ public final class FormatRules {
   public static Optional<Rejection> against(SwarmView view, Object command) {
     if (command instanceof FinishUpgrade(int format)) {
       return DeviceRules.againstFormat(view, format)
-          .or(() -> OptionRules.againstFormat(view, format));
+          .or(() -> OptionRules.againstFormat(view, format))
+          .or(() -> PinnedImageRules.againstFormat(view, format));
     }
     if (command instanceof CreatePayload create
         && create.spec().hasDriver()

@@ -104,6 +104,7 @@ public final class ServiceRules {
                 .or(() -> PublishedPortRules.tooNew(now, before, spec))
                 .or(() -> DeviceRules.against(now, before, spec))
                 .or(() -> OptionRules.against(now, id, before, spec))
+                .or(() -> PinnedImageRules.against(now, before, spec))
                 .or(() -> FirstStartRules.against(now, before, spec))
                 .or(() -> creates ? nameTaken(now, id, name(spec)) : Optional.empty()));
   }

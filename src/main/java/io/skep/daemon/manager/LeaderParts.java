@@ -21,6 +21,7 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.node.SwarmSecretBox;
 import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.TransferProgress;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ final class LeaderParts {
   final CompletableFuture<LastOutput> output = new CompletableFuture<>();
   final CompletableFuture<Agents> announcer = new CompletableFuture<>();
   final NodeClocks clocks = new NodeClocks();
+  final TransferProgress progress = new TransferProgress();
   final RefusalLimit refusals = new RefusalLimit(this::recordRefusal);
 
   private final Settings settings;
@@ -73,7 +75,8 @@ final class LeaderParts {
             settings.discovery(),
             output,
             agentQuestions(),
-            view -> new PacketSizeWatch(view, agentQuestions()));
+            view -> new PacketSizeWatch(view, agentQuestions()),
+            progress);
     return new TermActors.Dependencies(
         settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
   }

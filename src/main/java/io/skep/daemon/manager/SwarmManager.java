@@ -175,7 +175,8 @@ public final class SwarmManager implements AutoCloseable {
             new Questions(Limits.of(context.settings().all())),
             Optional.of(history.output()),
             leader.agentQuestions(),
-            outside.logins());
+            outside.logins(),
+            leader.progress);
     this.routes =
         new ManagerRoutes(context, node, system, ids, readers)
             .all(links, route, gate, tunnels, requests, history.output());

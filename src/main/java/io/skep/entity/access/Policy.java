@@ -54,7 +54,7 @@ public record Policy(
           rules(
               VIEW,
               "create,update,delete,use:service,network,secret,config",
-              "use:volume",
+              "use:volume,image",
               "create,update,use:cluster-volume",
               "update:node"),
           "admin",

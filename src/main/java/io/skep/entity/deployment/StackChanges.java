@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stops the containers that stop before any service changes
  * @param starts those that start again after all services have changed
+ * @param images those that are pinned by their IDs, which must be on their nodes before anything
+ *     stops
  */
 public record StackChanges(
     List<NewNetwork> networks,
@@ -28,7 +30,9 @@ public record StackChanges(
     List<SharedObject> removals,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NewVolume> volumes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContainerStep> stops,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContainerStep> starts) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContainerStep> starts,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ImageStep> images) {
+
   /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
     /** Returns its kind and name. */
@@ -72,6 +76,7 @@ public record StackChanges(
     volumes = volumes == null ? List.of() : List.copyOf(volumes);
     stops = stops == null ? List.of() : List.copyOf(stops);
     starts = starts == null ? List.of() : List.copyOf(starts);
+    images = images == null ? List.of() : List.copyOf(images);
   }
 
   /** Changes without containers. */
@@ -81,7 +86,7 @@ public record StackChanges(
       List<ServiceStep> services,
       List<SharedObject> removals,
       List<NewVolume> volumes) {
-    this(networks, payloads, services, removals, volumes, List.of(), List.of());
+    this(networks, payloads, services, removals, volumes, List.of(), List.of(), List.of());
   }
 
   /** Changes without new cluster volumes. */
@@ -95,12 +100,18 @@ public record StackChanges(
 
   /** Returns these changes with other containers to stop and to start. */
   public StackChanges withContainers(List<ContainerStep> stopped, List<ContainerStep> started) {
-    return new StackChanges(networks, payloads, services, removals, volumes, stopped, started);
+    return new StackChanges(
+        networks, payloads, services, removals, volumes, stopped, started, images);
   }
 
   /** Returns these changes with other steps for the services. */
   public StackChanges withServices(List<ServiceStep> steps) {
-    return new StackChanges(networks, payloads, steps, removals, volumes, stops, starts);
+    return new StackChanges(networks, payloads, steps, removals, volumes, stops, starts, images);
+  }
+
+  /** Returns these changes with other images to send. */
+  public StackChanges withImages(List<ImageStep> sent) {
+    return new StackChanges(networks, payloads, services, removals, volumes, stops, starts, sent);
   }
 
   /** Whether it stops or starts containers of a Compose project. */
@@ -142,7 +153,8 @@ public record StackChanges(
         List.of(),
         volumes,
         stops,
-        starts);
+        starts,
+        List.of());
   }
 
   /** Whether these create a cluster volume that a service mounts. */

@@ -88,6 +88,9 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
     if (current.changes() && !volumes.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
     }
+    if (current.changes() && !ImageSteps.open(rollout.deployment()).isEmpty()) {
+      return new Progress(step, Stage.WAITING, "for images to reach their nodes");
+    }
     List<ContainerStep> stopping = new TakeOverSteps(rollout).open(TakeOverSteps.Phase.STOP);
     if (current.changes() && !stopping.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for the Compose project to stop");

@@ -50,6 +50,7 @@ final class RolloutPlan {
     if (deployment.stopsShort()
         || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
             && volumes()
+            && ImageSteps.open(deployment).isEmpty()
             && containers(TakeOverSteps.Phase.STOP)
             && noneOf(completedContainers())
             && services()

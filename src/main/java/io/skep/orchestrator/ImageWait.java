@@ -1,0 +1,94 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An update or rollback that waits for its image, which is pinned by its ID. No registry has such
+ * an image, and perhaps no node, so no task is replaced until the update's status says that the
+ * nodes have it. Canaries need no such wait, as they start beside the old tasks.
+ */
+public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateStatus status) {
+  /** Returns that of a service; empty unless an update waits. */
+  public static Optional<ImageWait> of(SwarmView view, ServiceId id) {
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    UpdateStatus status = service == null ? null : service.updateStatus();
+    return service == null || status == null || service.hasSettled() || service.hasPaused()
+        ? Optional.empty()
+        : awaited(view, id, service).map(image -> new ImageWait(view, id, image, status));
+  }
+
+  /** Returns the image without which no task may be replaced, also before the update has begun. */
+  static Optional<PinnedImage> awaited(SwarmView view, ServiceId id, Service service) {
+    UpdateStatus status = service.updateStatus();
+    boolean isFree =
+        service.canaries() != null
+            || (status != null && (status.hasImage() || service.hasSettled()));
+    return PinnedImage.in(service.spec().taskTemplate())
+        .filter(_ -> !isFree && view.allows(Feature.IMAGE_SENDING))
+        .filter(
+            image ->
+                wanted(view, id)
+                    .anyMatch(task -> !PinnedImage.in(task.spec()).equals(Optional.of(image))));
+  }
+
+  private static Stream<Task> wanted(SwarmView view, ServiceId id) {
+    return view.tasksOf(id).stream()
+        .flatMap(task -> view.task(task).stream())
+        .map(Versioned::value)
+        .filter(Task::isRunnable);
+  }
+
+  /** Returns the nodes on which the new tasks are expected. This may take a while. */
+  public List<NodeId> nodes(Instant now, Effort effort) {
+    long[] count = {0};
+    return Forecast.Move.startsOn(
+        Forecast.ofRollout(
+                view, id, now, () -> new TaskId("trial%010d".formatted(++count[0])), effort)
+            .moves());
+  }
+
+  /** Returns what lets the update go on. */
+  public PlannedCommand.ToService over() {
+    return new PlannedCommand.ToService(
+        id,
+        new ServiceCommand.SetUpdateStatus(entry().value().revision(), status.withImage()),
+        entry().index());
+  }
+
+  /** Returns what pauses the update or rolls it back, as the image cannot be delivered. */
+  public PlannedCommand.ToService failed(String reason, Instant now, Limits limits) {
+    ServiceContext service =
+        new ServiceContext(
+            view, id, entry(), now, () -> ServiceContext.TRIAL, limits, new Plan.Draft());
+    UpdateConfig config = entry().value().rolloutConfig();
+    return new PlannedCommand.ToService(
+        id,
+        new UpdateTransitions(
+                service,
+                status,
+                config == null ? UpdateConfig.of(0) : config,
+                new UpdateTimeout(service))
+            .failure("a missing image: " + reason),
+        entry().index());
+  }
+
+  private Versioned<Service> entry() {
+    return view.service(id).orElseThrow();
+  }
+}

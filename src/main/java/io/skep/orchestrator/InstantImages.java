@@ -1,0 +1,33 @@
+package io.skep.orchestrator;
+
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Set;
+
+/** Stands in for the sending of images in predictions: each arrives at once. */
+public record InstantImages() implements Planner<ServiceId> {
+  @Override
+  public String name() {
+    return "images";
+  }
+
+  @Override
+  public Plan plan(SwarmView view, ServiceId id, Instant now) {
+    return new Plan(
+        ImageWait.of(view, id).map(ImageWait::over).stream().<PlannedCommand>map(it -> it).toList(),
+        null);
+  }
+
+  @Override
+  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+    return event.kind() == EntityKind.SERVICE ? Set.of(new ServiceId(event.id())) : Set.of();
+  }
+
+  @Override
+  public Set<ServiceId> all(SwarmView view) {
+    return view.services().keySet();
+  }
+}

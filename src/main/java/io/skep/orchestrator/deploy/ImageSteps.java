@@ -1,0 +1,51 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.ImageStep;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.NodeId;
+import io.skep.model.image.PinnedImage;
+import io.skep.orchestrator.Forecast;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The images of a deployment that are pinned by their IDs. The way back waits for none of them. */
+public final class ImageSteps {
+  private ImageSteps() {}
+
+  /** Returns the start of a deployment with the images that its forecast calls for. */
+  public static DeploymentStarted addTo(
+      DeploymentStarted started, DeploymentForecast.Outcome forecast) {
+    Map<PinnedImage, List<NodeId>> nodes = new TreeMap<>();
+    for (ServiceStep step : started.changes().services()) {
+      Optional.ofNullable(step.to())
+          .flatMap(to -> PinnedImage.in(to.spec().taskTemplate()))
+          .ifPresent(
+              image ->
+                  nodes
+                      .computeIfAbsent(image, _ -> new ArrayList<>())
+                      .addAll(
+                          Forecast.Move.startsOn(
+                              forecast.moves().getOrDefault(step.name(), List.of()))));
+    }
+    List<ImageStep> steps =
+        nodes.entrySet().stream()
+            .map(each -> new ImageStep(each.getKey(), each.getValue()))
+            .toList();
+    return new DeploymentStarted(
+        started.spec(), started.labels(), started.changes().withImages(steps));
+  }
+
+  /** Returns those that a deployment waits for. */
+  public static List<ImageStep> open(Deployment deployment) {
+    return deployment.goesBack()
+        ? List.of()
+        : deployment.changes().images().stream()
+            .filter(step -> deployment.finished(step.words(), false).isEmpty())
+            .toList();
+  }
+}

@@ -1,0 +1,334 @@
+package io.skep.orchestrator.image;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.ImageStep;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.node.Node;
+import io.skep.model.DeploymentId;
+import io.skep.model.NodeId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.Platform;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.SickNodes;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides, step by step, how an image gets to the nodes that need it. It believes only what nodes
+ * have answered since it began, as anybody may have removed an image. Not thread-safe.
+ */
+public final class ImageDelivery {
+  private static final int MOST_ASKED = 64;
+  private static final int MOST_SENT = 16;
+  private static final int MOST_PER_SENDER = 4;
+
+  /** With a pause before each question, that is enough for nodes to connect to a new leader. */
+  private static final int MOST_SILENCES = 15;
+
+  /** A sender gets a second try for a receiver, as it then reads the image in another way. */
+  private static final int FAULT = 3;
+
+  private static final int MOST_OF_A_PAIR = 2 * FAULT;
+  private static final int MOST_OF_A_RECEIVER = 3 * MOST_OF_A_PAIR;
+
+  private final PinnedImage image;
+  private final Set<NodeId> targets;
+  private final Copies copies;
+  private final List<Placement> placements;
+  private final Map<NodeId, Boolean> has = new TreeMap<>();
+  private final Map<NodeId, Integer> silences = new HashMap<>();
+  private final Map<Way, Integer> failures = new HashMap<>();
+  private final Map<NodeId, String> errors = new TreeMap<>();
+  private boolean isDisturbed;
+  private boolean hasPaused;
+
+  /** Whether a second node must keep the image, if there is one that could. */
+  public enum Copies {
+    ONE,
+    TWO_IF_POSSIBLE,
+    TWO
+  }
+
+  /** A sender and a receiver. */
+  public record Way(NodeId from, NodeId to) {}
+
+  /** What is to be done next. */
+  public sealed interface Step {
+    /** Have these nodes keep the image if they have it, and report each answer. */
+    record Ask(List<NodeId> nodes) implements Step {}
+
+    /** Run these transfers, and report the end of each. */
+    record Send(List<Way> ways) implements Step {}
+
+    /** Let a moment pass. */
+    record Pause() implements Step {}
+
+    /**
+     * Nothing is left to do.
+     *
+     * @param error empty if the nodes have the image
+     */
+    record End(String error) implements Step {}
+  }
+
+  /**
+   * Begins one.
+   *
+   * @param placements those of the services with the image; a second copy is best where they may
+   *     run
+   */
+  public ImageDelivery(
+      PinnedImage image, Collection<NodeId> targets, Copies copies, List<Placement> placements) {
+    this.image = image;
+    this.targets = new TreeSet<>(targets);
+    this.copies = copies;
+    this.placements = placements;
+  }
+
+  /** Begins the one that meets a need. This may take a while. */
+  public static ImageDelivery of(ImageNeed need, SwarmView view, Instant now, Effort effort) {
+    PinnedImage image = need.image();
+    return switch (need) {
+      case ImageNeed.OfTasks tasks ->
+          new ImageDelivery(image, List.of(tasks.node()), Copies.ONE, List.of());
+      case ImageNeed.OfUpdate update ->
+          new ImageDelivery(
+              image,
+              update.in(view).map(wait -> wait.nodes(now, effort)).orElse(List.of()),
+              Copies.ONE,
+              List.of());
+      case ImageNeed.OfRelease release ->
+          new ImageDelivery(
+              image,
+              List.of(),
+              Copies.TWO_IF_POSSIBLE,
+              placements(view.service(release.id()).stream().map(it -> it.value().spec())));
+      case ImageNeed.OfDeployment(DeploymentId id, ImageStep step) -> {
+        Deployment deployment = view.shared().deployments().get(id).orElseThrow();
+        yield new ImageDelivery(
+            image,
+            step.nodes(),
+            deployment.spec().allowPending() ? Copies.TWO_IF_POSSIBLE : Copies.TWO,
+            placements(
+                deployment.changes().services().stream()
+                    .flatMap(ServiceStep::specs)
+                    .filter(spec -> spec.image().equals(image.reference()))));
+      }
+    };
+  }
+
+  private static List<Placement> placements(Stream<ServiceSpec> specs) {
+    return specs
+        .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
+        .flatMap(task -> Stream.ofNullable(task.placement()))
+        .toList();
+  }
+
+  /** Notes whether a node has the image. */
+  public void answered(NodeId node, boolean hasImage) {
+    has.put(node, hasImage);
+  }
+
+  /** Notes that a node has given no answer, and why. */
+  public void silent(NodeId node, String why) {
+    silences.merge(node, 1, Integer::sum);
+    errors.put(node, why);
+  }
+
+  /** Notes a transfer that has succeeded. The receiver is asked again, which tells its tasks. */
+  public void sent(Way way) {
+    failures.merge(way, 1, Integer::sum); // in case the image vanishes again and again
+    errors.put(way.to(), "the image is gone after its arrival");
+    has.remove(way.to());
+    silences.remove(way.to());
+  }
+
+  /**
+   * Notes a transfer that has failed.
+   *
+   * @param passing whether neither node is at fault, so that it may well succeed later
+   */
+  public void failed(Way way, String error, boolean passing) {
+    failures.merge(way, passing ? 1 : FAULT, Integer::sum);
+    errors.put(way.to(), error);
+    isDisturbed |= passing;
+  }
+
+  /** Returns what is to be done now. Nodes that are down neither give nor need anything. */
+  public Step next(SwarmView view) {
+    if (isDisturbed) {
+      isDisturbed = false;
+      return new Step.Pause();
+    }
+    List<NodeId> up = ranked(view);
+    List<NodeId> holders = up.stream().filter(node -> has.getOrDefault(node, false)).toList();
+    List<NodeId> open =
+        up.stream().filter(node -> targets.contains(node) && !holders.contains(node)).toList();
+    List<NodeId> unknown = up.stream().filter(node -> !has.containsKey(node)).toList();
+    List<NodeId> fresh = unknown.stream().filter(node -> !silences.containsKey(node)).toList();
+    if (open.stream().anyMatch(fresh::contains)) {
+      return ask(open.stream().filter(fresh::contains));
+    }
+    boolean needsSpare = copies != Copies.ONE && holders.size() + open.size() < 2;
+    List<NodeId> lacking = open.stream().filter(has::containsKey).toList();
+    boolean needsSender =
+        holders.isEmpty() || lacking.stream().anyMatch(to -> senders(holders, to).isEmpty());
+    if ((needsSender || needsSpare) && !fresh.isEmpty()) {
+      // The managers come first, as images are built there.
+      List<NodeId> managers = fresh.stream().filter(node -> isManager(view, node)).toList();
+      return ask((managers.isEmpty() ? fresh : managers).stream());
+    }
+    if (needsSender) {
+      NodeId stuck =
+          lacking.stream().filter(to -> senders(holders, to).isEmpty()).findFirst().orElse(null);
+      return holders.isEmpty() || stuck == null
+          ? askAgain(unknown, () -> nowhere(view, unknown))
+          : new Step.End(undelivered(view, stuck));
+    }
+    List<NodeId> candidates = needsSpare ? spares(view, up, holders) : List.of();
+    List<NodeId> receivers =
+        Stream.concat(
+                lacking.stream(),
+                candidates.stream()
+                    .filter(to -> has.containsKey(to) && !senders(holders, to).isEmpty())
+                    .limit(1))
+            .toList();
+    if (!receivers.isEmpty()) {
+      return send(holders, receivers);
+    }
+    if (!open.isEmpty()) {
+      return askAgain(open, () -> undelivered(view, open.getFirst()));
+    }
+    return candidates.isEmpty() || copies != Copies.TWO
+        ? new Step.End("")
+        : askAgain(
+            candidates.stream().filter(unknown::contains).toList(),
+            () ->
+                "no second copy can be kept: %s; --allow-pending deploys without one"
+                    .formatted(undelivered(view, candidates.getFirst())));
+  }
+
+  private static Step ask(Stream<NodeId> nodes) {
+    return new Step.Ask(nodes.limit(MOST_ASKED).toList());
+  }
+
+  /** Asks silent nodes again after a pause, and in the end gives up with this error. */
+  private Step askAgain(List<NodeId> silent, Supplier<String> error) {
+    List<NodeId> left =
+        silent.stream().filter(node -> silences.getOrDefault(node, 0) < MOST_SILENCES).toList();
+    if (left.isEmpty()) {
+      return new Step.End(error.get());
+    }
+    hasPaused = !hasPaused;
+    return hasPaused ? new Step.Pause() : ask(left.stream());
+  }
+
+  /** Returns the nodes that may still be tried for a receiver, the most promising first. */
+  private List<NodeId> senders(List<NodeId> holders, NodeId to) {
+    ToIntFunction<NodeId> failed = from -> failures.getOrDefault(new Way(from, to), 0);
+    return holders.stream().mapToInt(failed).sum() >= MOST_OF_A_RECEIVER
+        ? List.of()
+        : holders.stream()
+            .filter(from -> failed.applyAsInt(from) < MOST_OF_A_PAIR)
+            .sorted(Comparator.comparingInt(failed))
+            .toList();
+  }
+
+  private Step send(List<NodeId> holders, List<NodeId> receivers) {
+    Map<NodeId, Integer> load = new HashMap<>();
+    List<Way> ways = new ArrayList<>();
+    for (NodeId to : receivers.stream().limit(MOST_SENT).toList()) {
+      senders(holders, to).stream()
+          .filter(from -> load.getOrDefault(from, 0) < MOST_PER_SENDER)
+          .min(
+              Comparator.comparing((NodeId from) -> failures.getOrDefault(new Way(from, to), 0))
+                  .thenComparing(from -> load.getOrDefault(from, 0)))
+          .ifPresent(
+              from -> {
+                load.merge(from, 1, Integer::sum);
+                ways.add(new Way(from, to));
+              });
+    }
+    return new Step.Send(ways);
+  }
+
+  /** Returns the nodes that are not down: first those where the image may run, then managers. */
+  private List<NodeId> ranked(SwarmView view) {
+    return view.nodes().keySet().stream()
+        .filter(id -> !node(view, id).isDown() && !node(view, id).isLeaving())
+        .sorted(
+            Comparator.comparing((NodeId id) -> !mayRun(id, node(view, id)))
+                .thenComparing(id -> !isManager(view, id))
+                .thenComparing(id -> id))
+        .toList();
+  }
+
+  private boolean mayRun(NodeId id, Node node) {
+    return node.isActive()
+        && (placements.isEmpty()
+            || placements.stream().anyMatch(it -> Eligibility.meets(id, node, it)));
+  }
+
+  /** A second copy needs a node that is well, and whose engine has the platform of the first. */
+  private List<NodeId> spares(SwarmView view, List<NodeId> up, List<NodeId> holders) {
+    return up.stream()
+        .filter(id -> !holders.contains(id))
+        .filter(id -> SickNodes.hindering(node(view, id), false).findAny().isEmpty())
+        .filter(id -> platform(view, id).equals(platform(view, holders.getFirst())))
+        .toList();
+  }
+
+  private static Optional<Platform> platform(SwarmView view, NodeId id) {
+    return Optional.ofNullable(node(view, id).description()).map(NodeDescription::platform);
+  }
+
+  private String nowhere(SwarmView view, List<NodeId> silent) {
+    String away =
+        view.nodes().keySet().stream()
+            .filter(id -> silent.contains(id) || node(view, id).isDown())
+            .map(id -> name(view, id))
+            .sorted()
+            .limit(8)
+            .collect(Collectors.joining(", "));
+    return "no node has the image "
+        + image.tag()
+        + (away.isEmpty() ? "" : ", except perhaps " + away + ", which cannot be asked");
+  }
+
+  private String undelivered(SwarmView view, NodeId to) {
+    return "the image %s cannot be sent to %s (%s)"
+        .formatted(image.tag(), name(view, to), errors.get(to));
+  }
+
+  private static String name(SwarmView view, NodeId id) {
+    return Optional.ofNullable(node(view, id).description())
+        .map(NodeDescription::hostname)
+        .orElse(id.value());
+  }
+
+  private static boolean isManager(SwarmView view, NodeId id) {
+    return node(view, id).managerStatus() != null;
+  }
+
+  private static Node node(SwarmView view, NodeId id) {
+    return view.node(id).orElseThrow().value();
+  }
+}

@@ -1,0 +1,158 @@
+package io.skep.orchestrator.image;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.deployment.ImageStep;
+import io.skep.entity.task.Task;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.ImageWait;
+import io.skep.orchestrator.deploy.ImageSteps;
+import io.skep.state.Deployments;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Why nodes must get an image that is pinned by its ID. Nothing else has one sent. */
+public sealed interface ImageNeed {
+  /** Returns the image. */
+  PinnedImage image();
+
+  /** Returns the index of the event behind it; empty once it has passed. */
+  OptionalLong cause(SwarmView view);
+
+  /** A deployment waits for it, with a second copy. */
+  record OfDeployment(DeploymentId id, ImageStep step) implements ImageNeed {
+    @Override
+    public PinnedImage image() {
+      return step.image();
+    }
+
+    @Override
+    public OptionalLong cause(SwarmView view) {
+      Versioned<Deployment> entry = view.shared().deployments().all().get(id);
+      return entry != null && ImageSteps.open(entry.value()).contains(step)
+          ? OptionalLong.of(entry.createdIndex())
+          : OptionalLong.empty();
+    }
+
+    /**
+     * Returns what records its end.
+     *
+     * @param error empty if the nodes have the image
+     */
+    public DeploymentCommand ended(String error) {
+      return error.isEmpty()
+          ? new DeploymentCommand.FinishStep(
+              new DeploymentEvent.StepFinished(step.words(), false, null))
+          : new DeploymentCommand.FailDeployment(new DeploymentEvent.DeploymentFailed(error, null));
+    }
+  }
+
+  /** This revision of a service has an {@link ImageWait}. */
+  record OfUpdate(ServiceId id, long revision, PinnedImage image) implements ImageNeed {
+    @Override
+    public OptionalLong cause(SwarmView view) {
+      return in(view).stream()
+          .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
+          .findAny();
+    }
+
+    /** Returns the wait; empty once it has passed. */
+    public Optional<ImageWait> in(SwarmView view) {
+      return ImageWait.of(view, id)
+          .filter(_ -> view.service(id).orElseThrow().value().revision() == revision);
+    }
+  }
+
+  /** Tasks have landed on a node, and are not prepared yet. */
+  record OfTasks(NodeId node, PinnedImage image) implements ImageNeed {
+    @Override
+    public OptionalLong cause(SwarmView view) {
+      return view.tasksOn(node).stream()
+          .flatMap(id -> view.task(id).stream())
+          .filter(task -> of(view, task.value()).equals(Optional.of(this)))
+          .mapToLong(Versioned::createdIndex)
+          .min();
+    }
+  }
+
+  /** A service has the image, or would roll back to it, so two nodes should keep it. */
+  record OfRelease(ServiceId id, PinnedImage image) implements ImageNeed {
+    @Override
+    public OptionalLong cause(SwarmView view) {
+      return releases(view, id)
+          .filter(this::equals)
+          .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
+          .findAny();
+    }
+  }
+
+  /** Returns all that somebody waits for. */
+  static Stream<ImageNeed> all(SwarmView view) {
+    return Stream.of(
+            ofDeployments(view),
+            view.services().keySet().stream().flatMap(id -> of(view, id).stream()),
+            view.tasks().values().stream().flatMap(task -> of(view, task.value()).stream()))
+        .flatMap(some -> some)
+        .distinct();
+  }
+
+  /** Returns those that an event may have begun. */
+  static Stream<ImageNeed> after(SwarmView view, LoggedEvent event) {
+    if (event.kind() == EntityKind.TASK) {
+      return view.task(new TaskId(event.id())).flatMap(task -> of(view, task.value())).stream();
+    }
+    if (event.kind() == EntityKind.SERVICE) {
+      return of(view, new ServiceId(event.id())).stream();
+    }
+    return event.kind() == EntityKind.DEPLOYMENT ? ofDeployments(view) : Stream.empty();
+  }
+
+  /** Returns the images of a service's spec and of its previous one. */
+  static Stream<ImageNeed> releases(SwarmView view, ServiceId id) {
+    return view.service(id).filter(_ -> view.allows(Feature.IMAGE_SENDING)).stream()
+        .map(Versioned::value)
+        .flatMap(it -> Stream.concat(Stream.of(it.spec()), Stream.ofNullable(it.previousSpec())))
+        .flatMap(spec -> PinnedImage.in(spec.taskTemplate()).stream())
+        .distinct()
+        .map(image -> new OfRelease(id, image));
+  }
+
+  private static Stream<ImageNeed> ofDeployments(SwarmView view) {
+    Deployments all = view.shared().deployments();
+    return all.underWay().keySet().stream()
+        .flatMap(
+            id ->
+                ImageSteps.open(all.get(id).orElseThrow()).stream()
+                    .map(step -> new OfDeployment(id, step)));
+  }
+
+  private static Optional<ImageNeed> of(SwarmView view, ServiceId id) {
+    return ImageWait.of(view, id)
+        .map(
+            wait ->
+                new OfUpdate(id, view.service(id).orElseThrow().value().revision(), wait.image()));
+  }
+
+  private static Optional<ImageNeed> of(SwarmView view, Task task) {
+    NodeId node = task.nodeId();
+    return node == null
+            || TaskState.ASSIGNED.isAfter(task.state())
+            || task.state().isAfter(TaskState.PREPARING)
+            || !task.isWanted()
+            || !view.allows(Feature.IMAGE_SENDING)
+        ? Optional.empty()
+        : PinnedImage.in(task.spec()).map(image -> new OfTasks(node, image));
+  }
+}
