@@ -17,6 +17,7 @@ import io.skep.api.http.ApiServer;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
+import io.skep.api.inventory.ImageQuestions;
 import io.skep.api.inventory.NodeInventories;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.run.RunOrders;
@@ -82,6 +83,7 @@ final class ClientAccess {
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
     usage(gate, host).addTo(routes);
     new NodeInventories(gate).addTo(routes);
+    ImageQuestions.addTo(routes, gate);
     new RunOrders(gate, host::leases).addTo(routes);
   }
 

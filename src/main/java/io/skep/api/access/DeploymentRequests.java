@@ -21,6 +21,7 @@ import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.DraftNeeds;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.orchestrator.deploy.draft.StackImages;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;
@@ -37,9 +38,14 @@ final class DeploymentRequests {
 
   static RequestActions deploy(RequestContext it) throws IOException {
     JsonNode body = body(it);
-    Draft draft = Drafts.ofStack(it.swarm(), it.view(), it.asked(), body, meta(it));
+    // A rebuild is a change, which the rights and an approval must cover.
+    Optional<StackImages> images =
+        Drafts.surveyed(
+            it.swarm(), it.view(), it.request().toApiRequest(), it.asked(), it.rights());
+    images.map(Drafts::reach).ifPresent(reach -> it.request().setHeader(Drafts.REACH, reach));
+    Draft draft = Drafts.ofStack(it.swarm(), it.view(), it.asked(), body, images, meta(it));
     RequestActions actions = of(it, draft);
-    // The nodes are asked only for a client with the rights, so the containers are not known yet.
+    // Only a client with the rights has nodes asked for containers, so these are not known yet.
     return Drafts.takenOver(body)
         .map(
             project ->

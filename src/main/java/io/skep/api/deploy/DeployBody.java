@@ -9,6 +9,7 @@ import io.skep.model.input.DurationText;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.deploy.draft.ImageHints;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
@@ -120,6 +121,26 @@ record DeployBody(JsonNode json) {
             format.equals(FileFormat.COMPOSE.word()),
             flag("takeOver", false),
             new DeployBody(json.path("compose")).flag(StackSpec.UPDATE_IMAGES, false)));
+  }
+
+  ImageHints imageHints() {
+    DeployBody said = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
+    Map<String, String> refusals = new HashMap<>();
+    DeployBody refused = new DeployBody(said.object("refused"));
+    refused.json().fieldNames().forEachRemaining(image -> refusals.put(image, refused.text(image)));
+    return new ImageHints(
+        said.field("built", JsonNode::isArray, "a list of images")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.toSet()),
+        said.text("node"),
+        json.at("/compose/services")
+            .valueStream()
+            .filter(service -> service.has("build"))
+            .map(service -> service.path("image").asText())
+            .collect(Collectors.toSet()),
+        refusals,
+        said.flag("resolve", true));
   }
 
   private static StackOptions.Resolved resolved(String image, JsonNode answer) {

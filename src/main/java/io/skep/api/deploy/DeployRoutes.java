@@ -24,10 +24,13 @@ import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
 import io.skep.model.inventory.Inventories;
 import io.skep.orchestrator.deploy.DeploymentForecast;
+import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
+import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.state.SwarmView;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,13 +43,19 @@ public final class DeployRoutes {
   private final Idempotency keyed;
 
   private interface Drafter {
-    Draft draft(ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body);
+    Draft draft(
+        ActiveSwarm swarm,
+        SwarmView view,
+        ApiRequest request,
+        JsonNode body,
+        Optional<StackImages> images);
   }
 
   /**
    * A draft before the nodes have answered, and the fingerprint of the plan that its client saw.
    */
-  private record Drafted(SwarmView view, NodeChecks checks, String shown) {}
+  private record Drafted(
+      SwarmView view, NodeChecks checks, Optional<StackImages> images, String shown) {}
 
   private record Planned(Draft draft, DeploymentForecast.Outcome outcome) {}
 
@@ -60,12 +69,19 @@ public final class DeployRoutes {
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .post("/skep/v1/stacks/{id}/deploy", handler(DeployRoutes::ofStack))
-        .post("/skep/v1/deployments/{id}/undo", handler(DeployRoutes::ofUndo));
+        .post(
+            "/skep/v1/deployments/{id}/undo",
+            handler((swarm, view, request, body, _) -> ofUndo(swarm, view, request, body)));
   }
 
   private static Draft ofStack(
-      ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body) {
-    return Drafts.ofStack(swarm, view, request.variable("id"), body, ErrorResponses.meta(request));
+      ActiveSwarm swarm,
+      SwarmView view,
+      ApiRequest request,
+      JsonNode body,
+      Optional<StackImages> images) {
+    return Drafts.ofStack(
+        swarm, view, request.variable("id"), body, images, ErrorResponses.meta(request));
   }
 
   private static Draft ofUndo(
@@ -114,7 +130,12 @@ public final class DeployRoutes {
     ActiveSwarm swarm = gate.manager();
     Questions threads = swarm.questions();
     return threads
-        .answer(Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter))
+        .answer(Questions.Kind.PLANS, request, () -> images(swarm, request))
+        .thenCompose(images -> Drafts.survey(swarm, request, images))
+        .thenCompose(
+            images ->
+                threads.answer(
+                    Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter, images)))
         .thenCompose(
             drafted ->
                 answers(request, drafted)
@@ -142,10 +163,22 @@ public final class DeployRoutes {
         : new NodeInventories(gate).ask(request.principal(), drafted.checks().query());
   }
 
-  private static Drafted drafted(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
+  /** An undo returns to images that are decided already. */
+  private static Optional<StackImages> images(ActiveSwarm swarm, ApiRequest request) {
+    return request.path().endsWith("/undo")
+        ? Optional.empty()
+        : Drafts.images(
+            swarm.view().current(),
+            request.variable("id"),
+            request.jsonOrEmpty(),
+            (all, service) -> Drafts.reach(request, all, service));
+  }
+
+  private static Drafted drafted(
+      ActiveSwarm swarm, ApiRequest request, Drafter drafter, Optional<StackImages> images) {
     SwarmView view = swarm.view().current();
     JsonNode body = request.jsonOrEmpty();
-    Draft draft = drafter.draft(swarm, view, request, body);
+    Draft draft = drafter.draft(swarm, view, request, body, images);
     DeploymentRules.againstStart(view, draft.spec().stack())
         .ifPresent(
             why -> {
@@ -153,13 +186,14 @@ public final class DeployRoutes {
             });
     requireSame(request.headers().value(Drafts.JUDGED).orElse(""), draft);
     return new Drafted(
-        view, Drafts.checks(draft, request, body), new DeployBody(body).text("plan"));
+        view, Drafts.checks(draft, request, body), images, new DeployBody(body).text("plan"));
   }
 
   private static Planned forecast(
       ActiveSwarm swarm, ApiRequest request, Drafted drafted, Inventories answers) {
-    Draft draft = drafted.checks().completed(answers);
-    requireSame(drafted.shown(), draft);
+    Draft checked = drafted.checks().completed(answers);
+    requireSame(drafted.shown(), checked);
+    Draft draft = drafted.images().map(images -> images.completed(checked)).orElse(checked);
     return new Planned(
         draft,
         draft.problems().isEmpty() && draft.changes().any()
@@ -202,7 +236,9 @@ public final class DeployRoutes {
     return swarm
         .commands()
         .deployment(
-            id, new StartDeployment(planned.draft().started()), ErrorResponses.meta(request))
+            id,
+            new StartDeployment(ImageSteps.addTo(planned.draft().started(), planned.outcome())),
+            ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.json(202, answer.put("id", id.value())));
   }

@@ -3,17 +3,23 @@ package io.skep.api.deploy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
+import io.skep.api.inventory.ImageQuestions;
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
 import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.ImageStep;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.limit.Limits;
+import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.Progress;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Shows deployments. */
@@ -46,6 +52,45 @@ final class DeploymentJson {
           .filter(step -> step.id().equals(failure.service()))
           .forEach(step -> json.put("failedService", step.name()));
     }
+    return json;
+  }
+
+  /** Adds the images that the deployment waits for or has had sent, with their transfers. */
+  static ObjectNode withImages(
+      ObjectNode json,
+      SwarmView view,
+      Deployment deployment,
+      List<ImageQuestions.Transfer> transfers) {
+    DisplayNames names = new DisplayNames(view);
+    for (ImageStep step : ImageSteps.open(deployment)) {
+      ArrayNode running =
+          json.withArrayProperty("images")
+              .addObject()
+              .put("name", step.image().tag())
+              .put("state", "sending")
+              .putArray("transfers");
+      transfers.stream()
+          .filter(each -> each.image().equals(step.image()))
+          .sorted(Comparator.comparing(each -> names.node(each.to())))
+          .forEach(
+              each ->
+                  running
+                      .addObject()
+                      .put("from", names.node(each.from()))
+                      .put("to", names.node(each.to()))
+                      .put("done", each.done())
+                      .put("total", each.total()));
+    }
+    deployment.finished().stream()
+        .map(DeploymentEvent.StepFinished::object)
+        .filter(object -> object.startsWith(ImageStep.KIND))
+        .forEach(
+            object ->
+                json.withArrayProperty("images")
+                    .addObject()
+                    .put("name", object.substring(ImageStep.KIND.length()))
+                    .put("state", "done")
+                    .putArray("transfers"));
     return json;
   }
 

@@ -8,6 +8,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.api.inventory.ImageQuestions;
 import io.skep.api.output.OutputRoutes;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
@@ -16,8 +17,10 @@ import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
+import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,13 +79,23 @@ public final class DeploymentRoutes {
   private CompletionStage<ApiResponse> inspect(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    return CompletableFuture.supplyAsync(
-        () ->
-            ApiResponse.json(
-                200,
-                DeploymentJson.whole(
-                    view, find(view, request), request.receivedAt(), swarm.limits())),
-        reader);
+    return CompletableFuture.supplyAsync(() -> find(view, request), reader)
+        .thenCompose(
+            found ->
+                (ImageSteps.open(found.value()).isEmpty() || Gate.takesStale(request.headers())
+                        ? CompletableFuture.completedStage(List.<ImageQuestions.Transfer>of())
+                        : new ImageQuestions(swarm, request.principal()).transfers())
+                    .thenApplyAsync(
+                        transfers ->
+                            ApiResponse.json(
+                                200,
+                                DeploymentJson.withImages(
+                                    DeploymentJson.whole(
+                                        view, found, request.receivedAt(), swarm.limits()),
+                                    view,
+                                    found.value(),
+                                    transfers)),
+                        reader));
   }
 
   private ServiceId culprit(SwarmView view, ApiRequest request) {

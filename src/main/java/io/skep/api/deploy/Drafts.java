@@ -1,7 +1,9 @@
 package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.access.Rights;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.resource.ObjectLookup;
@@ -21,11 +23,14 @@ import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackService;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
+import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.deploy.draft.StackDraft;
+import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.SwarmView;
@@ -35,6 +40,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,7 +56,79 @@ public final class Drafts {
   /** The header in which access control lists what the client may not know of the nodes. */
   public static final String HIDDEN = "X-Judged-Hidden";
 
+  /** The header in which access control puts the {@link StackImages.Reach} of each service. */
+  public static final String REACH = "X-Judged-Images";
+
   private Drafts() {}
+
+  /**
+   * Reads what a request says of its images; empty if its model is refused anyway.
+   *
+   * @param reach is given the services, and says for each how far the client's rights go
+   */
+  static Optional<StackImages> images(
+      SwarmView view,
+      String name,
+      JsonNode json,
+      BiFunction<List<StackService>, StackService, StackImages.Reach> reach) {
+    DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
+    try {
+      ComposeStack stack =
+          ComposeStack.of(name, json, DeployedStacks.in(view, name, body.origin().node()));
+      return Optional.of(
+          new StackImages(
+              view,
+              stack.spec(),
+              body.options(stack.reading().format()),
+              body.imageHints(),
+              service -> reach.apply(stack.spec().services(), service),
+              ImageFacts.NONE));
+    } catch (ComposeRefused refused) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the images of a request that these rights have, with the nodes' answers. Blocks. */
+  public static Optional<StackImages> surveyed(
+      ActiveSwarm swarm, SwarmView view, ApiRequest request, String name, Rights rights) {
+    return ApiException.await(
+        survey(
+            swarm,
+            request,
+            images(
+                view,
+                name,
+                request.jsonOrEmpty(),
+                (_, service) -> StackImages.reach(view, service, rights))));
+  }
+
+  /** A dry run that accepts outdated data needs no leader, and so cannot ask the nodes. */
+  static CompletionStage<Optional<StackImages>> survey(
+      ActiveSwarm swarm, ApiRequest request, Optional<StackImages> images) {
+    return images.isEmpty() || (request.isDryRun() && Gate.takesStale(request.headers()))
+        ? CompletableFuture.completedStage(images)
+        : new ImageSurvey(swarm, request.principal())
+            .complete(images.get())
+            .thenApply(Optional::of);
+  }
+
+  /** Returns the value of {@link #REACH}: a digit for each service. */
+  public static String reach(StackImages images) {
+    return images.stack().services().stream()
+        .map(
+            service ->
+                String.valueOf(
+                    List.of(StackImages.Reach.values()).indexOf(images.reach().apply(service))))
+        .collect(Collectors.joining());
+  }
+
+  /** Reads {@link #REACH}, which only a client with all rights lacks. */
+  static StackImages.Reach reach(ApiRequest request, List<StackService> all, StackService service) {
+    String digits = request.headers().value(REACH).orElse("");
+    return digits.matches("[012]{" + all.size() + "}")
+        ? StackImages.Reach.values()[digits.charAt(all.indexOf(service)) - '0']
+        : digits.isEmpty() ? StackImages.Reach.PIN : StackImages.Reach.NOTHING;
+  }
 
   /** Returns the project that a request takes over; empty if it takes none. */
   public static Optional<ProjectOrigin> takenOver(JsonNode json) {
@@ -70,13 +150,19 @@ public final class Drafts {
 
   /** Drafts the deployment of a Compose model. */
   public static Draft ofStack(
-      ActiveSwarm swarm, SwarmView view, String name, JsonNode json, Meta meta) {
+      ActiveSwarm swarm,
+      SwarmView view,
+      String name,
+      JsonNode json,
+      Optional<StackImages> images,
+      Meta meta) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
     DeploymentSpec spec = body.spec(name, null);
     try {
       ComposeStack stack =
           ComposeStack.of(name, json, DeployedStacks.in(view, name, body.origin().node()));
-      StackOptions options = body.options(stack.reading().format());
+      StackOptions options =
+          images.map(StackImages::pinned).orElseGet(() -> body.options(stack.reading().format()));
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {

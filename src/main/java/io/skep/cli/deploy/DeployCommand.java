@@ -12,7 +12,6 @@ import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +174,7 @@ public final class DeployCommand implements Callable<Integer> {
     }
     Set<String> local = build ? files.builder().images() : files.builder().unnamedImages();
     if (!local.isEmpty()) {
-      ObjectNode images = body.withObject("/compose/x-skep-images");
+      ObjectNode images = body.withObject(ImageDigests.HINTS);
       local.forEach(images.putArray("built")::add);
       if (build) {
         images.put("node", builds.run(files.builder()));
@@ -183,18 +182,14 @@ public final class DeployCommand implements Callable<Integer> {
     } else if (build) {
       warn.accept("--build has no effect, as no service has build");
     }
-    if (!resolve.equals("never")) {
+    if (resolve.equals("never")) {
+      body.withObject(ImageDigests.HINTS).put("resolve", false);
+    } else {
       try (ApiClient client = api.connect()) {
-        List<String> unknown = ImageDigests.addTo(body, client);
-        body.withObject("/images").remove(local);
-        if (!unknown.isEmpty()) {
-          warn.accept(
-              "no registry gave a digest for "
-                  + String.join(", ", unknown)
-                  + ", so nodes may run different versions");
-        }
+        ImageDigests.addTo(body, client, local);
       }
     }
+
     return body;
   }
 }

@@ -7,6 +7,8 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.TaskLines;
 import io.skep.model.UrlText;
+import io.skep.model.display.PlainText;
+import io.skep.model.display.Sizes;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,6 +100,7 @@ final class DeploymentWatch {
     if (deployment.has("reason") && !deployment.has("endedAt")) {
       say(" ", "failed: " + deployment.path("reason").asText());
     }
+    deployment.path("images").forEach(this::image);
     int width =
         deployment
             .path("services")
@@ -116,6 +119,29 @@ final class DeploymentWatch {
                 + " ".repeat(width - name.length() + 2)
                 + state
                 + (detail.isEmpty() ? "" : (state.equals("waiting") ? " " : ": ") + detail));
+      }
+    }
+  }
+
+  /** A transfer gets a line for each tenth, so that the log of a pipeline stays short. */
+  private void image(JsonNode image) {
+    String name = "image " + image.path("name").asText();
+    if (state(image).equals("done")) {
+      say(name, name + "  on its nodes");
+    }
+    for (JsonNode transfer : image.path("transfers")) {
+      long total = transfer.path("total").asLong();
+      long tenths = total == 0 ? 0 : transfer.path("done").asLong() * 10 / total;
+      String way =
+          PlainText.line(
+              "%s  %s -> %s"
+                  .formatted(name, transfer.path("from").asText(), transfer.path("to").asText()));
+      if (total > 0) {
+        say(
+            way,
+            tenths >= 10
+                ? way + ": unpacking"
+                : "%s: %d%% of %s".formatted(way, tenths * 10, Sizes.text(total)));
       }
     }
   }

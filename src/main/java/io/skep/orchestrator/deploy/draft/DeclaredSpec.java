@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.EntityKind;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.EndpointSpec;
@@ -53,10 +54,12 @@ final class DeclaredSpec {
             ? declared
             : withDataOf(present, declared)
                 .withTaskTemplate(task(declared).withForceUpdate(task(present).forceUpdate()));
+    StackOptions.Pin pin = options.pinOf(declared).orElse(null);
+    if (pin != null) {
+      return withPlatforms(spec.withImage(pin.image().reference()), pin.platforms());
+    }
     String name = ImageName.familiar(image);
-    if (present != null
-        && (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
-        && (resolved == null || keepsDigest)) {
+    if (present != null && isNamed(present, name) && (resolved == null || keepsDigest)) {
       return withPlatforms(spec.withImage(present.image()), placement(present).platforms());
     }
     return resolved == null
@@ -64,6 +67,12 @@ final class DeclaredSpec {
         : withPlatforms(
             spec.withImage(name.contains("@") ? name : name + "@" + resolved.digest()),
             resolved.platforms());
+  }
+
+  /** Whether a service has an image with this familiar name, pinned or not. */
+  static boolean isNamed(ServiceSpec present, String name) {
+    return (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
+        || PinnedImage.of(present.image()).filter(image -> image.isNamed(name)).isPresent();
   }
 
   /** Keeps the labels by which an earlier plan has tied the service to its data. */
@@ -117,7 +126,7 @@ final class DeclaredSpec {
         .filter(target -> !target.startsWith("/") && !target.startsWith("{{"));
   }
 
-  private static Placement placement(ServiceSpec spec) {
+  static Placement placement(ServiceSpec spec) {
     return Objects.requireNonNullElse(task(spec).placement(), ANYWHERE);
   }
 

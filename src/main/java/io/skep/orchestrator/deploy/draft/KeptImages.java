@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.LocalVolumes;
@@ -50,11 +51,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
       return DeclaredSpec.completed(declared, present, options, options.keepDigests());
     }
     PullPolicy policy = policy(declared, present);
-    boolean keeps = policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !updates);
+    boolean keeps = keeps(policy);
     ServiceSpec spec =
         DeclaredSpec.completed(declared, present, options, keeps || options.keepDigests());
     if (policy == PullPolicy.ALWAYS) {
       return with(spec, null);
+    }
+    if (PinnedImage.of(spec.image()).isPresent()) {
+      return with(spec, hasOptions ? policy.word() : null);
     }
     String named = ImageName.familiar(DeclaredSpec.image(declared));
     boolean stays = present != null && spec.image().equals(present.image());
@@ -74,7 +78,17 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
     return with(keeps && !stays ? spec.withImage(named) : spec, policy.word());
   }
 
-  private PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec present) {
+  /**
+   * Whether a service with this policy stays with its image while its tag moves in the registry.
+   */
+  boolean keeps(PullPolicy policy) {
+    return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !updates);
+  }
+
+  PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec present) {
+    if (!isCompose) {
+      return PullPolicy.ALWAYS;
+    }
     Optional<PullPolicy> asked = policyOf(declared);
     if (asked.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {
       return asked.orElse(PullPolicy.ALWAYS);

@@ -8,7 +8,6 @@ import io.skep.model.inventory.Inventories;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
-import io.skep.model.stack.StackReading;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -93,20 +92,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
             .changes()
             .withServices(new DataPlacement(this, nodes, project, remarks).placed(adopting))
             .withContainers(project.stops(), List.of());
-    StackReading reading = draft.reading();
-    return new Draft(
-        draft.spec(),
-        changes,
-        draft.view(),
-        draft.compared(),
-        both(both(remarks.warnings, draft.warnings()), remarks.notes),
-        List.copyOf(remarks.problems),
-        reading == null
-            ? null
-            : new StackReading(
-                reading.format(),
-                reading.reason(),
-                Set.copyOf(both(reading.harmless(), remarks.notes))));
+    return remarks.addTo(draft, changes);
   }
 
   /**

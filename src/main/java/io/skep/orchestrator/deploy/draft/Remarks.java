@@ -1,8 +1,13 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.entity.deployment.StackChanges;
 import io.skep.model.display.PlainText;
+import io.skep.model.stack.StackReading;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the checks of the nodes' answers have found. Names from nodes may have any characters. */
 final class Remarks {
@@ -25,6 +30,25 @@ final class Remarks {
   /** Refuses if the condition holds, and warns otherwise. */
   void refuseIf(boolean condition, String subject, String text) {
     (condition ? problems : warnings).add(line(subject, text));
+  }
+
+  /** Returns the draft with these findings, and with other changes. */
+  Draft addTo(Draft draft, StackChanges changes) {
+    StackReading reading = draft.reading();
+    return new Draft(
+        draft.spec(),
+        changes,
+        draft.view(),
+        draft.compared(),
+        Stream.of(warnings, draft.warnings(), notes).flatMap(Collection::stream).toList(),
+        Stream.concat(draft.problems().stream(), problems.stream()).toList(),
+        reading == null
+            ? null
+            : new StackReading(
+                reading.format(),
+                reading.reason(),
+                Stream.concat(reading.harmless().stream(), notes.stream())
+                    .collect(Collectors.toSet())));
   }
 
   private static String line(String subject, String text) {

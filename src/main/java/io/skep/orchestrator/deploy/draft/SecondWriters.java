@@ -137,7 +137,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     return !LocalVolumes.isOfEachHost(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
   }
 
-  private static String repository(String image) {
+  static String repository(String image) {
     return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 }

@@ -1,0 +1,83 @@
+package io.skep.api.deploy;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.inventory.ImageQuestions;
+import io.skep.api.inventory.ImageQuestions.Asked;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.image.FoundImage;
+import io.skep.orchestrator.deploy.draft.ImageFacts;
+import io.skep.orchestrator.deploy.draft.StackImages;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.RegistryAuth;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Gets the answers for {@link StackImages}: first from the nodes, then from the registries. */
+record ImageSurvey(ActiveSwarm swarm, Principal principal) {
+  CompletionStage<StackImages> complete(StackImages images) {
+    ImageQuestions questions = new ImageQuestions(swarm, principal);
+    AgentQuestion find = new AgentQuestion.FindImages(images.names());
+    List<Asked> asked = images.nodes().stream().map(node -> new Asked(node, find)).toList();
+    return questions
+        .ask(asked)
+        .thenCompose(
+            answers -> {
+              Map<NodeId, List<FoundImage>> found = new HashMap<>();
+              for (int i = 0; i < answers.size(); i++) {
+                if (answers.get(i) instanceof AgentAnswer.Images(List<FoundImage> some)) {
+                  found.put(
+                      asked.get(i).node(), some.stream().filter(ImageSurvey::isSound).toList());
+                }
+              }
+              return registries(questions, images.knowing(new ImageFacts(found, Map.of())));
+            });
+  }
+
+  private static boolean isSound(FoundImage image) {
+    return image.id().matches("sha256:[0-9a-f]{64}");
+  }
+
+  private CompletionStage<StackImages> registries(ImageQuestions questions, StackImages images) {
+    Map<String, List<Asked>> byService = new HashMap<>();
+    for (StackImages.Lookup lookup : images.lookups()) {
+      List<String> logins =
+          Stream.concat(
+                  Stream.of(lookup.sent()),
+                  Stream.ofNullable(lookup.stored()).map(swarm.secrets()::open))
+              .filter(login -> !login.isEmpty())
+              .toList();
+      byService.put(
+          lookup.service(),
+          (logins.isEmpty() ? Stream.of("") : logins.stream())
+              .map(
+                  login ->
+                      new AgentQuestion.AskRegistry(
+                          lookup.image(), login.isEmpty() ? null : new RegistryAuth(login)))
+              .flatMap(question -> lookup.nodes().stream().map(node -> new Asked(node, question)))
+              .toList());
+    }
+    List<Asked> all = byService.values().stream().flatMap(List::stream).distinct().toList();
+    return questions
+        .ask(all)
+        .thenApply(
+            answers -> {
+              Map<String, List<String>> heard = new HashMap<>();
+              byService.forEach(
+                  (service, asked) -> {
+                    for (Asked each : answers.isEmpty() ? List.<Asked>of() : asked) {
+                      if (answers.get(all.indexOf(each))
+                          instanceof AgentAnswer.RegistrySaid(String error)) {
+                        heard.computeIfAbsent(service, _ -> new ArrayList<>()).add(error);
+                      }
+                    }
+                  });
+              return images.knowing(new ImageFacts(images.facts().found(), heard));
+            });
+  }
+}

@@ -1,0 +1,116 @@
+package io.skep.api.inventory;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.image.PinnedImage;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.ImageCargo;
+import io.skep.protocol.TransferProgress;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Asks nodes about images, and the leader about their transfers. Any manager may. The caller must
+ * have checked that its client may know the answers.
+ */
+public record ImageQuestions(ActiveSwarm swarm, Principal principal) {
+  private static final String NODES = InternalRequest.PREFIX + "images";
+  private static final String TRANSFERS = InternalRequest.PREFIX + "image-transfers";
+
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** A question, and the node that gets it. */
+  public record Asked(NodeId node, AgentQuestion question) {}
+
+  /** A transfer of an image that is under way, in bytes. */
+  public record Transfer(PinnedImage image, NodeId from, NodeId to, long done, long total) {}
+
+  private record Batch(List<Asked> all) {}
+
+  private record Answers(List<AgentAnswer> all) {}
+
+  private record Transfers(List<Transfer> all) {}
+
+  /** Adds the routes at which other managers ask the leader. */
+  public static void addTo(Router.Builder routes, Gate gate) {
+    routes.post(NODES, gate.leading(request -> askAgents(gate.manager(), request)));
+    routes.post(TRANSFERS, gate.leading(_ -> running(gate.manager())));
+  }
+
+  /** Returns an answer for each question; none at all from a leader of an earlier release. */
+  public CompletionStage<List<AgentAnswer>> ask(List<Asked> all) {
+    if (all.isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return InternalRequest.ask(
+            swarm,
+            principal,
+            NODES,
+            new Batch(all),
+            request -> askAgents(swarm, request),
+            Answers.class)
+        .thenApply(Answers::all)
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof ApiException refusal && refusal.status() == 404
+                    ? CompletableFuture.completedStage(List.of())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** Returns the transfers that are under way; none if the leader does not tell. */
+  public CompletionStage<List<Transfer>> transfers() {
+    return InternalRequest.ask(
+            swarm, principal, TRANSFERS, new Batch(List.of()), _ -> running(swarm), Transfers.class)
+        .thenApply(Transfers::all)
+        .exceptionally(_ -> List.of());
+  }
+
+  private static CompletionStage<ApiResponse> running(ActiveSwarm swarm) {
+    List<Transfer> all = new ArrayList<>();
+    for (TransferProgress.Line line : swarm.progress().lines()) {
+      if (line.cargo() instanceof ImageCargo(PinnedImage image)) {
+        all.add(new Transfer(image, line.from(), line.to(), line.done(), line.total()));
+      }
+    }
+    return CompletableFuture.completedStage(InternalRequest.answer(new Transfers(all)));
+  }
+
+  private static CompletionStage<ApiResponse> askAgents(ActiveSwarm swarm, ApiRequest request) {
+    SwarmView view = swarm.view().current();
+    List<CompletableFuture<AgentAnswer>> answers =
+        InternalRequest.read(request, Batch.class).all().stream()
+            .map(
+                asked ->
+                    view.node(asked.node())
+                        .map(Versioned::value)
+                        .filter(node -> node.release().supports(Feature.IMAGE_SENDING))
+                        .map(
+                            _ ->
+                                NodeInventories.askAgent(
+                                    swarm, asked.node(), asked.question(), PATIENCE))
+                        .orElse(
+                            CompletableFuture.completedStage(
+                                new AgentAnswer.Unable("it cannot be asked")))
+                        .toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ ->
+                InternalRequest.answer(
+                    new Answers(answers.stream().map(CompletableFuture::join).toList())));
+  }
+}

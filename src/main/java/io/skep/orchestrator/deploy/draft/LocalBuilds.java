@@ -1,0 +1,128 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.image.FoundImage;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.node.Platform;
+import io.skep.state.SwarmView;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The images that nodes have under the name of one service's image.
+ *
+ * <p>A worker's image is never sent to a node that has not got the same one, since a worker must
+ * not be able to choose what the other nodes run.
+ *
+ * @param eligible the nodes on which the service may run
+ */
+record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligible) {
+  /** An image, and a node that has it. */
+  record Build(NodeId node, FoundImage image) {}
+
+  private Stream<Build> on(Stream<NodeId> nodes) {
+    return nodes
+        .sorted()
+        .flatMap(node -> facts.on(node, name).map(it -> new Build(node, it)).stream());
+  }
+
+  Stream<NodeId> managers() {
+    return view.nodes().entrySet().stream()
+        .filter(each -> each.getValue().value().managerStatus() != null)
+        .map(Map.Entry::getKey);
+  }
+
+  /**
+   * Returns the image that the name stands for: that of the manager which has just built it, else
+   * the one that was last built or tagged on a manager, else the one that all eligible nodes have.
+   *
+   * @param builder the id of that manager; may be empty
+   */
+  Optional<Build> chosen(String builder) {
+    return on(managers().filter(node -> builder.isEmpty() || node.value().equals(builder)))
+        .max(Comparator.comparingLong(build -> build.image().chosen()))
+        .or(
+            () ->
+                on(eligible.stream())
+                    .findFirst()
+                    .filter(
+                        first ->
+                            builder.isEmpty() && lacking(eligible).isEmpty() && !disagree(first)));
+  }
+
+  /** Whether an eligible node has another image of this name. */
+  boolean disagree(Build build) {
+    return on(eligible.stream()).anyMatch(other -> !other.image().id().equals(build.image().id()));
+  }
+
+  /** Whether another manager has an image of this name that was never deployed. */
+  boolean hasRival(Build build) {
+    return on(managers())
+        .map(Build::image)
+        .anyMatch(other -> !other.kept() && !other.id().equals(build.image().id()));
+  }
+
+  /** Returns those of these nodes that are known to have no image of this name. */
+  List<NodeId> lacking(Collection<NodeId> among) {
+    return among.stream().filter(node -> facts.lacks(node, name)).distinct().toList();
+  }
+
+  /** Whether it is known that no eligible node has one. Nodes of earlier releases cannot say. */
+  boolean isNowhere() {
+    return !lacking(eligible).isEmpty()
+        && on(eligible.stream()).findAny().isEmpty()
+        && eligible.stream()
+            .allMatch(
+                node ->
+                    view.node(node)
+                        .orElseThrow()
+                        .value()
+                        .release()
+                        .supports(Feature.IMAGE_SENDING));
+  }
+
+  /** Whether a task runs this build, or its node does not say otherwise. */
+  boolean isRunBy(Task task, Build build) {
+    NodeId node = task.nodeId();
+    return node != null
+        && task.isRunning()
+        && (!facts.found().containsKey(node)
+            || facts
+                .on(node, name)
+                .filter(
+                    it ->
+                        it.id().equals(build.image().id())
+                            && it.services().contains(task.serviceId().value()))
+                .isPresent());
+  }
+
+  /**
+   * Whether a build was deployed before the pinned image was made. It is then left over from an
+   * earlier release, and only looks like the newest because the manager that built that is away.
+   */
+  boolean isEarlier(Build build, PinnedImage pinned) {
+    return build.image().kept()
+        && facts.found().keySet().stream()
+            .flatMap(node -> facts.on(node, pinned.tag()).stream())
+            .anyMatch(present -> build.image().chosen() < present.created());
+  }
+
+  /** Returns the platforms of the eligible nodes if the build suits none of them; else nothing. */
+  List<String> misfits(Build build) {
+    List<Platform> all =
+        eligible.stream()
+            .flatMap(node -> Stream.ofNullable(view.node(node).orElseThrow().value().description()))
+            .flatMap(description -> Stream.ofNullable(description.platform()))
+            .toList();
+    return all.stream().anyMatch(build.image().platform().asConstraint()::suits)
+        ? List.of()
+        : all.stream().map(Platform::words).distinct().sorted().toList();
+  }
+}
