@@ -148,9 +148,7 @@ final class Builds {
     String image = service.path("image").asText();
     String first = builders.putIfAbsent(ImageName.familiar(image), name);
     if (first == null) {
-      ObjectNode copy = service.deepCopy();
-      earlier.stream().filter(services::has).forEach(copy.putArray("depends_on")::add);
-      services.set(name, copy);
+      services.set(name, service.deepCopy().without("depends_on"));
     } else if (!services.path(first).path("build").equals(service.path("build"))) {
       throw new IOException(
           "services.%s.image: %s (expected: another name, since %s builds it differently)"

@@ -32,7 +32,14 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     List<List<String>> programs = new ArrayList<>();
     shell.find("docker").ifPresent(docker -> programs.add(List.of(docker, "compose")));
     shell.find("docker-compose").ifPresent(program -> programs.add(List.of(program)));
-    Shell inProject = shell.in(sources.directory());
+    Map<String, String> variables = new HashMap<>(shell.variables());
+    // Compose needs no engine to read files, but would log in to that of an SSH address.
+    if (sources.survey().texts().values().stream()
+        .noneMatch(text -> text.contains("DOCKER_HOST"))) {
+      variables.put("DOCKER_HOST", "unix:///dev/null");
+      variables.remove("DOCKER_TLS_VERIFY");
+    }
+    Shell inProject = new Shell(sources.directory(), variables, shell.input());
     for (List<String> program : programs) {
       ToolOutput version =
           inProject.run(

@@ -58,7 +58,8 @@ public final class ImageBuilder {
   }
 
   /**
-   * Builds all images. The tools write to the standard error of this process.
+   * Builds the images, with the tools' output on the standard error of this process. One is built
+   * at a time, as it may start from another.
    *
    * @param toEngine gives a process the variables that lead it to the engine
    * @throws CommandFailed if a build fails
@@ -79,17 +80,17 @@ public final class ImageBuilder {
   /** The user's own files may be a pipe, or a stack file that Compose refuses. */
   private void withCompose(ObjectNode model, Consumer<ProcessBuilder> toEngine) throws IOException {
     Path folder = Files.createTempDirectory("skep-build");
+    folder.toFile().deleteOnExit();
     try {
       Path file = Files.writeString(folder.resolve("compose.json"), model.toString());
       file.toFile().deleteOnExit();
-      List<String> command = new ArrayList<>(compose);
-      command.addAll(
-          List.of(
-              "--project-name=" + project,
-              "--project-directory=" + folder,
-              "--file=" + file,
-              "build"));
-      run("the build", command, toEngine);
+      for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
+        List<String> command = new ArrayList<>(compose);
+        command.add("--project-name=" + project);
+        command.add("--project-directory=" + folder);
+        command.addAll(List.of("--file=" + file, "build", "--", service.getKey()));
+        run(service.getKey(), command, toEngine);
+      }
     } finally {
       Directories.delete(folder);
     }
@@ -102,14 +103,14 @@ public final class ImageBuilder {
             .orElseThrow(() -> new IOException("--build needs the Docker CLI on the PATH"));
     for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
       run(
-          "the build of " + service.getKey(),
+          service.getKey(),
           DockerBuild.command(docker, service.getKey(), service.getValue()),
           toEngine);
     }
   }
 
   /** A script passes the words, since Java would encode them by the locale. */
-  private void run(String what, List<String> command, Consumer<ProcessBuilder> toEngine)
+  private void run(String service, List<String> command, Consumer<ProcessBuilder> toEngine)
       throws IOException {
     ProcessBuilder tool =
         new ProcessBuilder("/bin/sh", "-s")
@@ -142,7 +143,7 @@ public final class ImageBuilder {
     int status = process.onExit().join().exitValue();
     if (status != 0) {
       throw new IOException(
-          "nothing was changed: " + what + " has failed with exit code " + status);
+          "nothing was changed: the build of " + service + " has failed with exit code " + status);
     }
   }
 }

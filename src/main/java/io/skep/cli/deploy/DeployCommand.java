@@ -87,13 +87,8 @@ public final class DeployCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Consumer<String> warn = words -> spec.commandLine().getErr().println("warning: " + words);
-    StackBuild builds = new StackBuild(api, warn);
-    try {
+    try (StackBuild builds = new StackBuild(api, dryRun, warn)) {
       return deploy(builds, warn);
-    } finally {
-      if (dryRun) {
-        builds.takeBack();
-      }
     }
   }
 

@@ -1,7 +1,7 @@
 package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
@@ -9,19 +9,25 @@ import io.skep.cli.client.DockerEnvironment;
 import io.skep.cli.compose.ImageBuilder;
 import io.skep.model.UrlText;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The build of a stack's images on the engine of the manager that the command talks to. */
-final class StackBuild {
+final class StackBuild implements AutoCloseable {
   private final ApiClientOptions api;
+  private final boolean isDryRun;
   private final Consumer<String> warn;
 
   /** The ID that each name had before; empty for a new name. */
   private final Map<String, String> before = new TreeMap<>();
 
-  StackBuild(ApiClientOptions api, Consumer<String> warn) {
+  private boolean isComplete;
+
+  StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
+    this.isDryRun = isDryRun;
     this.api = api;
     this.warn = warn;
   }
@@ -36,17 +42,19 @@ final class StackBuild {
         if (!image.matches("\\w[\\w./:-]*")) {
           throw new CommandFailed("image: " + image + " (expected with build: a name and a tag)");
         }
-        before.put(image, id(client, image));
+        String id = id(client, image);
+        if (!id.isEmpty()) {
+          tag(client, id, spare(image));
+        }
+        before.put(image, id);
       }
     }
     try (DockerEnvironment docker = new DockerEnvironment(api.endpoint(), Map.of())) {
       builder.build(docker::applyTo);
-    } catch (CommandFailed failure) {
-      takeBack();
-      throw failure;
     } catch (IOException e) {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
+    isComplete = true;
     return node;
   }
 
@@ -88,35 +96,43 @@ final class StackBuild {
     }
   }
 
-  /**
-   * Gives the names back to the images that had them. Otherwise the next deployment, or a service
-   * without a digest, would start a build that nobody has released.
-   */
-  void takeBack() {
-    if (before.isEmpty()) {
-      return;
-    }
-    try (ApiClient client = api.connect()) {
-      before.forEach(
-          (image, earlier) -> {
-            try {
-              restore(client, image, earlier);
-            } catch (CommandFailed failure) {
-              warn.accept(image + " may now name the new build: " + failure.getMessage());
-            }
-          });
-    }
-    before.clear();
+  /** A second name for the earlier image, which the containerd store would drop with its last. */
+  private static String spare(String image) {
+    return "skep-before-build:" + UUID.nameUUIDFromBytes(image.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static void restore(ApiClient client, String image, String earlier) {
-    if (id(client, image).equals(earlier)) {
-      return;
-    }
-    String path =
-        earlier.isEmpty()
-            ? "/images/" + image + "?noprune=true"
-            : "/images/" + earlier + "/tag?repo=" + UrlText.encode(image);
-    var _ = client.call(earlier.isEmpty() ? Request.Method.DELETE : Request.Method.POST, path, "");
+  private static void tag(ApiClient client, String image, String name) {
+    var _ = client.call(Method.POST, "/images/" + image + "/tag?repo=" + UrlText.encode(name), "");
+  }
+
+  private static void untag(ApiClient client, String name) {
+    var _ = client.call(Method.DELETE, "/images/" + name + "?noprune=true", "");
+  }
+
+  /**
+   * After a failure or a dry run, gives the names back to the images that had them. Otherwise the
+   * next deployment, or a service without a digest, would start a build that nobody has released.
+   */
+  @Override
+  public void close() {
+    before.forEach(
+        (image, earlier) -> {
+          try (ApiClient client = api.connect()) {
+            if ((isDryRun || !isComplete) && !id(client, image).equals(earlier)) {
+              if (earlier.isEmpty()) {
+                untag(client, image);
+              } else {
+                tag(client, earlier, image);
+              }
+            }
+            if (!earlier.isEmpty()) {
+              // Moving the name first leaves the earlier image to the containers that use it.
+              tag(client, image, spare(image));
+              untag(client, spare(image));
+            }
+          } catch (CommandFailed failure) {
+            warn.accept("cannot tidy up after the build of " + image + ": " + failure.getMessage());
+          }
+        });
   }
 }
