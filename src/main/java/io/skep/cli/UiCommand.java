@@ -5,7 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
-import io.skep.cli.ssh.SshTunnel;
+import io.skep.cli.tunnel.SshTunnel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -44,11 +44,11 @@ final class UiCommand implements Runnable {
     SshTunnel tunnel = daemon.tunnel().orElse(null);
     if (tunnel != null) {
       forward(tunnel);
-    } else if (daemon.isTls() && port == 0 && !daemon.isOnThisHost()) {
-      print("https://" + daemon.uri().getRawAuthority(), link(0));
+    } else if (daemon.isTls()) {
+      // There, users sign in with their own credentials, and get no link.
+      print("https://" + daemon.uri().getRawAuthority() + "/ui/");
     } else {
-      URI link = link(port);
-      print("http://" + link.getRawAuthority(), link);
+      print(link(port).toString());
     }
   }
 
@@ -60,7 +60,7 @@ final class UiCommand implements Runnable {
     URI link = link(0);
     try {
       int local = tunnel.forward(new InetSocketAddress(LOOPBACK, port), link.getRawAuthority());
-      print("http://" + LOOPBACK + ":" + local, link);
+      print("http://" + LOOPBACK + ":" + local + link.getRawPath() + "#" + link.getRawFragment());
     } catch (IOException e) {
       throw new CommandFailed("cannot forward the dashboard's port: " + e.getMessage());
     }
@@ -78,8 +78,7 @@ final class UiCommand implements Runnable {
     }
   }
 
-  private void print(String origin, URI link) {
-    String url = origin + link.getRawPath() + "#" + link.getRawFragment();
+  private void print(String url) {
     options.print(spec, ApiClient.JSON.createObjectNode().put("url", url), out -> out.println(url));
   }
 }

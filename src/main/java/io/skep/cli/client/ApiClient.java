@@ -10,7 +10,7 @@ import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.cli.ssh.SshTunnel;
+import io.skep.cli.tunnel.SshTunnel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +51,11 @@ public final class ApiClient implements AutoCloseable {
 
   private ApiClient(Endpoint host, Duration silence) {
     this.host = host;
+    SSLContext tls = host.certificates();
     this.client =
         new ApacheDockerHttpClient.Builder()
             .dockerHost(host.uri())
-            .sslConfig(host.certificates())
+            .sslConfig(tls == null ? null : () -> tls)
             .maxConnections(host.tunnel().isPresent() ? MOST_SESSIONS : Integer.MAX_VALUE)
             .connectionTimeout(CONNECT_LIMIT)
             .responseTimeout(silence)

@@ -78,7 +78,7 @@ public record DockerConfig(Path folder) {
    * Fills an empty folder with links to these files and a copy of the settings that has more
    * headers. The {@code docker} command and the Docker SDKs send those with each request.
    */
-  public DockerConfig copyTo(Path other, Map<String, String> headers) throws IOException {
+  public void copyTo(Path other, Map<String, String> headers) throws IOException {
     if (Files.isDirectory(folder)) {
       try (Stream<Path> files = Files.list(folder)) {
         for (Path file : files.filter(each -> !each.endsWith(SETTINGS)).toList()) {
@@ -89,7 +89,6 @@ public record DockerConfig(Path folder) {
     ObjectNode settings = read(folder.resolve(SETTINGS));
     headers.forEach(settings.withObject("/HttpHeaders")::put);
     Files.writeString(other.resolve(SETTINGS), settings.toString());
-    return new DockerConfig(other);
   }
 
   private static ObjectNode read(Path file) throws IOException {

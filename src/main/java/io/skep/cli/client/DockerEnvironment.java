@@ -1,29 +1,39 @@
 package io.skep.cli.client;
 
+import io.skep.cli.tunnel.TokenRelay;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The variables with which another program, such as {@code docker}, reaches the same daemon. */
 public final class DockerEnvironment implements AutoCloseable {
   private final Map<String, String> variables;
   private final Path folder;
+  private @Nullable Closeable relay;
 
-  /** Prepares the variables, and settings that send these headers and the user's token. */
+  /** Prepares the variables, with settings that send these headers. */
   public DockerEnvironment(Endpoint endpoint, Map<String, String> headers) throws IOException {
-    variables = endpoint.exported();
-    folder = Files.createTempDirectory("skep-docker");
-    // The folder may hold a token, and must not outlast a Control-C.
+    folder = Files.createTempDirectory("skep");
+    // The folder may hold a copy of the user's logins, and must not outlast a Control-C.
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-    Map<String, String> all = new HashMap<>(headers);
-    endpoint.authorization().ifPresent(value -> all.put("Authorization", value));
-    if (!all.isEmpty()) {
-      variables.put(
-          "DOCKER_CONFIG", DockerConfig.of(variables).copyTo(folder, all).folder().toString());
+    String authorization = endpoint.authorization().orElse(null);
+    Path socket = folder.resolve("s");
+    if (authorization == null) {
+      variables = endpoint.exported();
+    } else {
+      endpoint.open();
+      relay = TokenRelay.listen(socket, endpoint.uri(), endpoint.certificates(), authorization);
+      variables = endpoint.exportedAs(socket);
+    }
+    if (!headers.isEmpty()) {
+      Path settings = Files.createDirectory(folder.resolve("settings"));
+      DockerConfig.of(variables).copyTo(settings, headers);
+      variables.put("DOCKER_CONFIG", settings.toString());
     }
   }
 
@@ -38,10 +48,11 @@ public final class DockerEnvironment implements AutoCloseable {
         });
   }
 
-  /** Deletes the settings; of links, not what they lead to. */
+  /** Deletes the socket and the settings; of links, not what they lead to. */
   @Override
   public synchronized void close() {
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Closeable _ = relay;
+        Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -1,10 +1,9 @@
 package io.skep.cli.client;
 
-import com.github.dockerjava.transport.SSLConfig;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
-import io.skep.cli.ssh.SshAddress;
-import io.skep.cli.ssh.SshTunnel;
+import io.skep.cli.tunnel.SshAddress;
+import io.skep.cli.tunnel.SshTunnel;
 import io.skep.files.TextFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -158,18 +157,16 @@ public final class Endpoint {
     }
   }
 
-  @Nullable SSLConfig certificates() {
+  @Nullable SSLContext certificates() {
     if (tls == null) {
       return null;
     }
     try {
       String chain = pem(tls.folder(), "cert");
       String key = pem(tls.folder(), "key");
-      SSLContext made =
-          tls.skipsVerification()
-              ? PemContext.trustingAll(chain, key)
-              : PemContext.of(pem(tls.folder(), "ca"), chain, key);
-      return () -> made;
+      return tls.skipsVerification()
+          ? PemContext.trustingAll(chain, key)
+          : PemContext.of(pem(tls.folder(), "ca"), chain, key);
     } catch (IOException | PkiException e) {
       String origin = context.isEmpty() ? "DOCKER_CERT_PATH" : "context " + context;
       throw new CommandFailed(origin + ": " + tls.folder() + ": " + e.getMessage());
@@ -210,6 +207,11 @@ public final class Endpoint {
         "DOCKER_CONFIG",
         (_, folder) -> folder.isEmpty() ? null : Path.of(folder).toAbsolutePath().toString());
     return variables;
+  }
+
+  /** The same for a socket of this process that leads to the daemon. */
+  Map<String, String> exportedAs(Path relay) {
+    return at(relay.toString(), environment).exported();
   }
 
   /** Returns the address as the user knows it, with the context that has named it. */

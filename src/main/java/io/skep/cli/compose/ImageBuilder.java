@@ -119,8 +119,9 @@ public final class ImageBuilder {
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     toEngine.accept(tool);
     tool.environment().remove("COMPOSE_ENV_FILES");
-    // Any other builder of buildx would keep the images to itself.
-    tool.environment().put("BUILDX_BUILDER", "default");
+    // Any builder of buildx but that of the context would keep the images to itself.
+    tool.environment()
+        .put("BUILDX_BUILDER", tool.environment().getOrDefault("DOCKER_CONTEXT", "default"));
     // An attestation has the time of the build, so unchanged sources would give another image ID.
     tool.environment().putIfAbsent("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     Map<String, String> passed = new HashMap<>(fromFiles);

@@ -1,5 +1,6 @@
-package io.skep.cli.ssh;
+package io.skep.cli.tunnel;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,13 +11,21 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** Joins each connection to a local socket to the input and output of a process of its own. */
+/** Joins each connection to a local socket to a connection of its own to somewhere else. */
 final class Relay {
   private static final int PIECE = 64 << 10;
 
-  /** Starts the process for one connection. */
+  /** The other connection: its streams, how to end what is sent, and how to end all of it. */
+  record Peer(InputStream in, OutputStream out, Closeable endOutput, Closeable end) {
+    static Peer of(Process process) {
+      OutputStream out = process.getOutputStream();
+      return new Peer(process.getInputStream(), out, out, process::destroy);
+    }
+  }
+
+  /** Opens the other connection. */
   interface Starter {
-    Process start() throws IOException;
+    Peer start() throws IOException;
   }
 
   private Relay() {}
@@ -51,9 +60,10 @@ final class Relay {
 
   private static void serve(SocketChannel client, Starter starter) {
     try (client) {
-      Process process = starter.start();
-      Thread.ofPlatform().daemon().start(() -> send(client, process));
-      try (InputStream in = process.getInputStream()) {
+      Peer peer = starter.start();
+      Thread.ofPlatform().daemon().start(() -> send(client, peer));
+      try (Closeable _ = peer.end()) {
+        InputStream in = peer.in();
         byte[] piece = new byte[PIECE];
         for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
           ByteBuffer rest = ByteBuffer.wrap(piece, 0, count);
@@ -61,8 +71,6 @@ final class Relay {
             client.write(rest);
           }
         }
-      } finally {
-        process.destroy();
       }
     } catch (IOException _) {
       // The client sees that its connection has ended, and reports that.
@@ -70,8 +78,9 @@ final class Relay {
   }
 
   /** The end of the client's bytes is passed on alone, since it may still wait for an answer. */
-  private static void send(SocketChannel client, Process process) {
-    try (OutputStream out = process.getOutputStream()) {
+  private static void send(SocketChannel client, Peer peer) {
+    try (Closeable _ = peer.endOutput()) {
+      OutputStream out = peer.out();
       byte[] piece = new byte[PIECE];
       ByteBuffer buffer = ByteBuffer.wrap(piece);
       while (client.read(buffer.clear()) >= 0) {

@@ -1,4 +1,4 @@
-package io.skep.cli.ssh;
+package io.skep.cli.tunnel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.skep.cli.ssh;
+package io.skep.cli.tunnel;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

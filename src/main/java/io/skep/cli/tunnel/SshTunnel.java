@@ -1,8 +1,8 @@
-package io.skep.cli.ssh;
+package io.skep.cli.tunnel;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.skep.cli.ssh.SshProcesses.Started;
+import io.skep.cli.tunnel.SshProcesses.Started;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -62,7 +62,7 @@ public final class SshTunnel implements AutoCloseable {
             UnixDomainSocketAddress.of(socket()),
             () -> {
               open();
-              return ssh.session(reached.dial()).process();
+              return Relay.Peer.of(ssh.session(reached.dial()).process());
             }));
   }
 
@@ -197,7 +197,7 @@ public final class SshTunnel implements AutoCloseable {
             local,
             () -> {
               open();
-              return ssh.forward(target).process();
+              return Relay.Peer.of(ssh.forward(target).process());
             });
     listeners.add(listener);
     return listener.socket().getLocalPort();

@@ -1,0 +1,105 @@
+package io.skep.cli.tunnel;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A unix socket that leads to a daemon and adds the user's token to each request. The headers in
+ * Docker's settings cannot do that, since buildx does not send them.
+ */
+public final class TokenRelay {
+  private static final int CONNECT_MILLIS = 10_000;
+  private static final int LONGEST_HEAD = 1 << 20;
+  private static final Pattern UPGRADE = Pattern.compile("(?im)^Upgrade:");
+
+  private TokenRelay() {}
+
+  /**
+   * Listens until the returned channel is closed.
+   *
+   * @param socket in a folder that only this user can enter
+   */
+  public static ServerSocketChannel listen(
+      Path socket, URI daemon, @Nullable SSLContext tls, String authorization) throws IOException {
+    return Relay.listen(
+        UnixDomainSocketAddress.of(socket),
+        () -> {
+          Relay.Peer peer = daemon.getScheme().equals("unix") ? unix(daemon) : tcp(daemon, tls);
+          return new Relay.Peer(
+              peer.in(), new Authorized(peer.out(), authorization), peer.endOutput(), peer.end());
+        });
+  }
+
+  private static Relay.Peer unix(URI daemon) throws IOException {
+    SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(daemon.getPath()));
+    return new Relay.Peer(
+        Channels.newInputStream(channel),
+        Channels.newOutputStream(channel),
+        channel::shutdownOutput,
+        channel);
+  }
+
+  private static Relay.Peer tcp(URI daemon, @Nullable SSLContext tls) throws IOException {
+    int port = daemon.getPort() > 0 ? daemon.getPort() : tls == null ? 80 : 443;
+    Socket socket = new Socket();
+    socket.setTcpNoDelay(true);
+    socket.connect(new InetSocketAddress(daemon.getHost(), port), CONNECT_MILLIS);
+    if (tls != null) {
+      SSLSocket secure =
+          (SSLSocket) tls.getSocketFactory().createSocket(socket, daemon.getHost(), port, true);
+      SSLParameters parameters = secure.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      secure.setSSLParameters(parameters);
+      socket = secure;
+    }
+    return new Relay.Peer(
+        socket.getInputStream(), socket.getOutputStream(), socket::shutdownOutput, socket);
+  }
+
+  /** Changes the first request's head so that it is the last, and passes on all that follows. */
+  private static final class Authorized extends FilterOutputStream {
+    private final String authorization;
+    private final StringBuilder start = new StringBuilder();
+    private boolean isPassing;
+
+    Authorized(OutputStream out, String authorization) {
+      super(out);
+      this.authorization = authorization;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (isPassing) {
+        out.write(bytes, offset, length);
+        return;
+      }
+      int end = start.append(new String(bytes, offset, length, ISO_8859_1)).indexOf("\r\n\r\n");
+      if (end >= 0) {
+        String head = start.substring(0, end).replaceAll("(?i)\r\nAuthorization:[^\r]*", "");
+        String last = UPGRADE.matcher(head).find() ? "" : "\r\nConnection: close";
+        out.write(
+            (head + last + "\r\nAuthorization: " + authorization + start.substring(end))
+                .getBytes(ISO_8859_1));
+        isPassing = true;
+      } else if (start.length() > LONGEST_HEAD) {
+        throw new IOException("the head of a request is too long");
+      }
+    }
+  }
+}
