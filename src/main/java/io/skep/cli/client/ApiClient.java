@@ -16,6 +16,8 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -253,6 +255,14 @@ public final class ApiClient implements AutoCloseable {
         throw lost(cause);
       }
       throw e;
+    } catch (NoClassDefFoundError e) {
+      // If Java cannot connect to a unix socket, the transport tries JNA, which the client's
+      // package lacks. Another attempt finds the reason.
+      try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(host.uri().getPath()))) {
+        throw lost(new IOException("the connection has failed", e));
+      } catch (IOException cause) {
+        throw lost(cause);
+      }
     }
   }
 

@@ -2,6 +2,8 @@ package io.skep.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,20 +38,22 @@ public final class ApiClientOptions {
       description = "show this help")
   boolean help;
 
-  private @Nullable Endpoint chosen;
+  /** A parser may run several commands, with other options each. */
+  private final Map<EndpointChoice, Endpoint> chosen = new ConcurrentHashMap<>();
 
   /** Returns the daemon. All clients of a command share it, and so its SSH connection. */
-  public synchronized Endpoint endpoint() {
-    if (chosen == null) {
-      chosen = new EndpointChoice(host, context, System.getenv()).anywhere();
-    }
-    return chosen;
+  public Endpoint endpoint() {
+    return chosen.computeIfAbsent(choice(), EndpointChoice::anywhere);
   }
 
   /** Chooses this host's daemon, for a command that also uses this host's files or engine. */
-  public synchronized Endpoint onThisHost() {
-    chosen = new EndpointChoice(host, context, System.getenv()).onThisHost();
-    return chosen;
+  public Endpoint onThisHost() {
+    chosen.put(choice(), choice().onThisHost());
+    return endpoint();
+  }
+
+  private EndpointChoice choice() {
+    return new EndpointChoice(host, context, System.getenv());
   }
 
   /** Returns a client for complete responses. */
