@@ -138,9 +138,7 @@ final class MoveWork {
     failingSince = null;
     passes.add(outcome.sent());
     MoveSteps after = now();
-    return last && after != null && isDue(after) && after.next().equals(new MoveStep.Copy(true))
-        ? MoveSteps.finish(new MoveEvent.CopyVerified(steps.move().part()))
-        : null;
+    return last && after != null && isDue(after) ? after.verified() : null;
   }
 
   private boolean isDue(@Nullable MoveSteps steps) {

@@ -51,8 +51,13 @@ final class DataLaws {
     return Long.parseLong(slot.substring(slot.lastIndexOf('.') + 1));
   }
 
+  /** Slots with this label share or move their volumes, and {@link SimulatedDisks} judges them. */
+  static final String OTHERS = "laws-of-disks";
+
   private static boolean hasVolume(Task task) {
-    return task.spec().containerSpec().mounts() != null && ClusterMount.of(task.spec()).isEmpty();
+    return !task.serviceLabels().containsKey(OTHERS)
+        && task.spec().containerSpec().mounts() != null
+        && ClusterMount.of(task.spec()).isEmpty();
   }
 
   private static String label(SwarmView view, Task task) {
@@ -70,6 +75,7 @@ final class DataLaws {
       case TaskEvent.TaskAssigned assigned when assigned.leftBehind() != null -> {
         Task task = view.tasks().get(new TaskId(logged.id())).value();
         if (task.isMadeByUpdate()
+            && hasVolume(task)
             && assigned.leftBehind().getFirst().why().contains("constraints")) {
           left.computeIfAbsent(task.serviceId().value(), id -> new HashMap<>())
               .putIfAbsent(slot(task), writers.get(slot(task)).node());
@@ -165,7 +171,9 @@ final class DataLaws {
 
   /** Checks a placement against the view in which it was decided. */
   void placed(SwarmView view, Task task, Placements.Placed placed, Instant now) {
-    if (placed.preassigned() || view.service(task.serviceId()).isEmpty()) {
+    if (placed.preassigned()
+        || task.serviceLabels().containsKey(OTHERS)
+        || view.service(task.serviceId()).isEmpty()) {
       return;
     }
     Writer writer = writers.get(slot(task));

@@ -14,6 +14,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.SpecDrift;
+import io.skep.state.Moves;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -177,6 +178,7 @@ final class RolloutLaws {
         || node == null
         || node.isDown()
         || node.isDrained()
+        || Moves.stopping(view, task).isPresent()
         || (CanaryLaws.mayBeOne(task)
             && ServicePlanLaws.slot(view, task.serviceId(), task.slot(), null).stream()
                 .anyMatch(

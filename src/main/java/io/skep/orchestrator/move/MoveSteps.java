@@ -280,6 +280,16 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .orElse(finish(new MoveEvent.DataCopied(move().part())));
   }
 
+  /**
+   * Returns the step after the last copy, which is in vain if a task may have started meanwhile.
+   */
+  public MoveStep verified() {
+    MoveStep due = next();
+    return due.equals(new MoveStep.Copy(true))
+        ? finish(new MoveEvent.CopyVerified(move().part()))
+        : due;
+  }
+
   /** Returns how the slots differ from the plan, so that the move would split their data. */
   private Optional<String> outgrown() {
     Part part = move().present();
