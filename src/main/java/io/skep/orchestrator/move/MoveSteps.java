@@ -88,16 +88,15 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   /**
    * Returns the step after a node has failed to do one. Tidying up is never given up.
    *
-   * @param lasting whether another attempt would fail in the same way
+   * @param lasting whether the node's disk or engine is at fault, which gets a tenth of the time
    * @param failingFor since how long all attempts have failed
    */
   public MoveStep failed(String why, boolean lasting, Duration failingFor) {
     MovePhase phase = move().phase();
-    Duration patience = phase.stopsTasks() ? WHILE_STOPPED : WHILE_RUNNING;
+    Duration patience =
+        (phase.stopsTasks() ? WHILE_STOPPED : WHILE_RUNNING).dividedBy(lasting ? 10 : 1);
     boolean holdsUp = phase.isBeforeSwitch() || (phase == MovePhase.TIDYING && hasMore());
-    return holdsUp && (lasting || failingFor.compareTo(patience) >= 0)
-        ? abandon(why)
-        : new MoveStep.Wait(why);
+    return holdsUp && failingFor.compareTo(patience) >= 0 ? abandon(why) : new MoveStep.Wait(why);
   }
 
   /** Returns the event by which the present part has moved. */
