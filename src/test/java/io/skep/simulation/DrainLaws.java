@@ -87,6 +87,7 @@ final class DrainLaws {
         && node.isReady()
         && task.isRunnable()
         && task.state() == TaskState.RUNNING
+        && Moves.stopping(view, task).isEmpty()
         && NodeDrain.of(view, task.nodeId()).filter(drain -> !drain.isOver(now)).isPresent();
   }
 
@@ -137,7 +138,7 @@ final class DrainLaws {
                         && !volume.mode().sharing().equals("none")
                         && ClusterMount.of(task.spec()).stream().noneMatch(ClusterMount::writes))
         && (view.shared().homes().of(task).homes().isEmpty()
-            || LocalVolumes.of(task.spec()).isEmpty()
+            || (LocalVolumes.of(task.spec()).isEmpty() && LocalVolumes.onlyRead(task.spec()).isEmpty())
             || service.spec().label(DataPolicy.LABEL).equals(Optional.of("freely")));
   }
 }
