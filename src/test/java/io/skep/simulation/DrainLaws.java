@@ -14,6 +14,7 @@ import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
+import io.skep.state.Moves;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -138,7 +139,8 @@ final class DrainLaws {
                         && !volume.mode().sharing().equals("none")
                         && ClusterMount.of(task.spec()).stream().noneMatch(ClusterMount::writes))
         && (view.shared().homes().of(task).homes().isEmpty()
-            || (LocalVolumes.of(task.spec()).isEmpty() && LocalVolumes.onlyRead(task.spec()).isEmpty())
+            || (LocalVolumes.of(task.spec()).isEmpty()
+                && LocalVolumes.onlyRead(task.spec()).isEmpty())
             || service.spec().label(DataPolicy.LABEL).equals(Optional.of("freely")));
   }
 }

@@ -19,6 +19,7 @@ import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -346,6 +347,7 @@ final class AnswersTest {
       api.post(SKEP + "/rebalance?dryRun=true", "{'services':[]}");
       until(() -> api.post(SKEP + "/rebalance", "{'services':['pair']}").findValue("to") != null);
       api.delete("/services/pair");
+      moves(first, worker);
       api.at(worker.host()).post("/swarm/leave?force=true");
     }
     for (JsonNode node : api.get("/nodes")) {
@@ -357,6 +359,30 @@ final class AnswersTest {
     // The node's own reports change its version too.
     until(() -> api.send("POST", update("/nodes/" + first), labelled).status() == 200);
     api.delete(SKEP + "/tokens/" + api.get(SKEP + "/tokens").at("/tokens/0/id").asText());
+  }
+
+  /** A job that shares the volume holds the first move up. */
+  private void moves(String from, LocalDaemon worker) throws IOException {
+    containers.withVolumes(Files.createDirectory(folder.resolve("volumes")));
+    worker.engine().withVolumes(Files.createDirectory(folder.resolve("new-volumes")));
+    String spec =
+        "{'Name':'%s','Mode':{'%s':{}},'Labels':{'io.skep.data.on':'%s'},'TaskTemplate':{'ContainerSpec':"
+            + "{'Image':'a:1','Mounts':[{'Type':'volume','Source':'rows','Target':'/d'}]}}}";
+    api.post("/services/create", spec.formatted("db", "Replicated", from));
+    api.post("/services/create", spec.formatted("dump", "ReplicatedJob", from));
+    until(
+        () ->
+            api.get("/tasks?filters=%7B%22service%22:%5B%22dump%22%5D%7D")
+                .toString()
+                .contains("\"started\""));
+    api.get(SKEP + "/move-plan?slot=db.1");
+    String moves = SKEP + "/nodes/" + from + "/moves";
+    api.post(moves + "/" + api.post(moves, "{'slot':'db'}").path("id").asText() + "/cancel");
+    api.delete("/services/dump");
+    until(() -> api.send("POST", moves, "{}").status() == 202);
+    until(() -> api.get(SKEP + "/moves/db").path("phase").asText().equals("done"));
+    api.get(SKEP + "/moves");
+    api.delete("/services/db");
   }
 
   private void subscriptions() throws IOException {
