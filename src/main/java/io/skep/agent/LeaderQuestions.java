@@ -53,7 +53,6 @@ record LeaderQuestions(
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case AgentQuestion.ChangeContainer order -> steps.change(order);
           case AgentQuestion.Transfer order -> transfers.answer(order);
-          case AgentQuestion.ReadTransfer asked -> calls.free(() -> transfers.read(asked));
           case AgentQuestion.CancelTransfer order -> calls.free(() -> transfers.cancel(order));
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };

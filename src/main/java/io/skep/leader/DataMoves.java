@@ -2,7 +2,6 @@ package io.skep.leader;
 
 import io.skep.entity.move.MovePhase;
 import io.skep.model.MoveId;
-import io.skep.protocol.AgentQuestions;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
@@ -18,20 +17,20 @@ import java.util.function.Consumer;
  */
 final class DataMoves implements ViewListener {
   private final Term term;
-  private final AgentQuestions agents;
+  private final ImageSending nodes;
   private final Consumer<Throwable> failed;
   private final Map<MoveId, Thread> served = new ConcurrentHashMap<>();
   private volatile boolean ended;
 
-  private DataMoves(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
+  private DataMoves(Term term, ImageSending nodes, Consumer<Throwable> failed) {
     this.term = term;
-    this.agents = agents;
+    this.nodes = nodes;
     this.failed = failed;
   }
 
   /** Starts with the moves that are under way, and returns what ends the work. */
-  static Runnable lead(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
-    DataMoves moves = new DataMoves(term, agents, failed);
+  static Runnable lead(Term term, ImageSending nodes, Consumer<Throwable> failed) {
+    DataMoves moves = new DataMoves(term, nodes, failed);
     moves.changed(term.view().listen(moves), List.of());
     return () -> {
       moves.ended = true;
@@ -57,6 +56,6 @@ final class DataMoves implements ViewListener {
     return Thread.ofVirtual()
         .name("move")
         .uncaughtExceptionHandler((_, why) -> failed.accept(why))
-        .start(() -> new MoveWork(term, agents, id, () -> ended).run(() -> served.remove(id)));
+        .start(() -> new MoveWork(nodes, id, () -> ended).run(() -> served.remove(id)));
   }
 }

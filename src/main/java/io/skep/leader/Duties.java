@@ -130,10 +130,6 @@ public final class Duties {
         Duty.of(
             "take-overs",
             _ -> OwnThreads.of(failed -> TakeOvers.lead(term, manager.questions(), failed))));
-    all.add(
-        Duty.of(
-            "moves",
-            _ -> OwnThreads.of(failed -> DataMoves.lead(term, manager.questions(), failed))));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
@@ -152,6 +148,7 @@ public final class Duties {
             "pulls-ahead",
             _ -> OwnThreads.of(failed -> PullsAhead.lead(term, manager.questions(), failed))));
     ImageSending images = new ImageSending(term, manager.questions(), manager.progress());
+    all.add(Duty.of("moves", _ -> OwnThreads.of(failed -> DataMoves.lead(term, images, failed))));
     all.add(Duty.of("images", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {

@@ -4,6 +4,7 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.entity.CommandResult;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.node.NodeCommand;
 import io.skep.model.Cause;
@@ -17,13 +18,15 @@ import io.skep.orchestrator.move.MoveStep;
 import io.skep.orchestrator.move.MoveSteps;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
-import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.Cargo;
+import io.skep.protocol.TransferProgress;
 import io.skep.protocol.VolumeCargo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -40,7 +43,7 @@ final class MoveWork {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Term term;
-  private final AgentQuestions agents;
+  private final ImageSending nodes;
   private final MoveId id;
   private final BooleanSupplier ended;
 
@@ -49,10 +52,11 @@ final class MoveWork {
 
   private final List<Long> passes = new ArrayList<>();
   private @Nullable Instant failingSince;
+  private String place = "";
 
-  MoveWork(Term term, AgentQuestions agents, MoveId id, BooleanSupplier ended) {
-    this.term = term;
-    this.agents = agents;
+  MoveWork(ImageSending nodes, MoveId id, BooleanSupplier ended) {
+    this.term = nodes.term();
+    this.nodes = nodes;
     this.id = id;
     this.ended = ended;
   }
@@ -63,14 +67,21 @@ final class MoveWork {
       if (steps.entry().index() != version) {
         version = steps.entry().index();
         passes.clear();
-        failingSince = null;
+        recovered();
+        place = VolumeCargo.place(steps.name());
       }
       MoveStep step = steps.next();
       while (step != null) {
         step = perform(steps, step);
       }
     }
+    recovered();
     done.run();
+  }
+
+  private void recovered() {
+    failingSince = null;
+    nodes.progress().trouble(place, "");
   }
 
   private @Nullable MoveSteps now() {
@@ -89,8 +100,11 @@ final class MoveWork {
       case MoveStep.Tell(MoveCommand command) -> sent(term.timed().move(id, command, meta()));
       case MoveStep.Drain(NodeCommand.UpdateNode update) ->
           sent(term.timed().node(steps.move().spec().from().id(), update, meta()));
-      case MoveStep.Copy(boolean last) ->
-          last || LivePasses.needsAnother(passes) ? copy(steps, last) : prepare(steps);
+      case MoveStep.Copy(boolean last) when last -> copy(steps, true);
+      case MoveStep.Copy _ ->
+          withoutImage(steps)
+              .orElseGet(
+                  () -> LivePasses.needsAnother(passes) ? copy(steps, false) : prepare(steps));
       case MoveStep.Adopt(NodeId node) ->
           order(
               steps,
@@ -123,19 +137,35 @@ final class MoveWork {
         : new MoveStep.Wait("");
   }
 
+  /** Returns what follows if the new node cannot get the image of one of the tasks. */
+  private Optional<MoveStep> withoutImage(MoveSteps steps) {
+    MoveSpec.Host to = steps.move().present().to();
+    return steps.tasks().stream()
+        .map(task -> nodes.ensure(to.id(), task.serviceId(), task.spec(), () -> isDue(now())))
+        .filter(why -> !why.isEmpty())
+        .findFirst()
+        .map(why -> failure(steps, to.hostname() + ": " + why, true));
+  }
+
   private @Nullable MoveStep copy(MoveSteps steps, boolean last) {
-    Part part = steps.move().present();
+    NodeId from = steps.move().spec().from().id();
+    NodeId to = steps.move().present().to().id();
+    Cargo cargo = new VolumeCargo(steps.name(), version, steps.move().present().volumes(), last);
     Transfers.Outcome outcome =
-        new Transfers(term.view()::current, agents)
+        new Transfers(term.view()::current, nodes.agents())
             .run(
-                steps.move().spec().from().id(),
-                part.to().id(),
-                new VolumeCargo(steps.name(), version, part.volumes(), last),
-                (_, _) -> isDue(now()));
+                from,
+                to,
+                cargo,
+                (done, total) -> {
+                  nodes.progress().set(new TransferProgress.Line(from, to, cargo, done, total));
+                  return isDue(now());
+                });
+    nodes.progress().end(to, cargo);
     if (!outcome.succeeded()) {
       return failure(steps, outcome.error(), outcome.failedOn() != null);
     }
-    failingSince = null;
+    recovered();
     passes.add(outcome.sent());
     MoveSteps after = now();
     return last && after != null && isDue(after) ? after.verified() : null;
@@ -182,11 +212,7 @@ final class MoveWork {
   }
 
   private AgentAnswer ask(NodeId node, AgentQuestion question) {
-    return agents
-        .ask(node, question, ANSWER)
-        .toCompletableFuture()
-        .join()
-        .orElse(new AgentAnswer.Unable("it does not answer"));
+    return nodes.ask(node, question, ANSWER);
   }
 
   private static String words(AgentAnswer answer) {
@@ -203,6 +229,7 @@ final class MoveWork {
       failingSince = now;
       LOG.warn("move {}: {}", id, why);
     }
+    nodes.progress().trouble(place, why);
     MoveSteps after = now();
     return after == null || !isDue(after)
         ? new MoveStep.Wait("")

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.DiscardVolumes.class, name = "discard-volumes"),
   @JsonSubTypes.Type(value = AgentQuestion.Transfer.class, name = "transfer"),
   @JsonSubTypes.Type(value = AgentQuestion.CancelTransfer.class, name = "cancel-transfer"),
-  @JsonSubTypes.Type(value = AgentQuestion.ReadTransfer.class, name = "read-transfer"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -113,9 +112,6 @@ public sealed interface AgentQuestion {
    * format 4.
    */
   record Transfer(Ticket ticket, boolean sends, Cargo cargo) implements AgentQuestion {}
-
-  /** How far is the last transfer of cargo for this place? */
-  record ReadTransfer(String place) implements AgentQuestion {}
 
   /** End the transfer whose ticket has this id. */
   record CancelTransfer(String id) implements AgentQuestion {}

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The transfers that this manager runs as the leader, and how far they are. Thread-safe. */
 public final class TransferProgress {
   private final Map<Key, Line> lines = new ConcurrentHashMap<>();
+  private final Map<String, String> troubles = new ConcurrentHashMap<>();
 
   private record Key(NodeId to, String place) {}
 
@@ -33,6 +34,16 @@ public final class TransferProgress {
 
   public void end(NodeId to, Cargo cargo) {
     lines.remove(new Key(to, cargo.place()));
+  }
+
+  /** Notes why the work for a place does not get on; empty words take that back. */
+  public void trouble(String place, String words) {
+    troubles.compute(place, (_, _) -> words.isEmpty() ? null : words);
+  }
+
+  /** Returns why the work for a place does not get on; empty if it does. */
+  public String trouble(String place) {
+    return troubles.getOrDefault(place, "");
   }
 
   public List<Line> lines() {

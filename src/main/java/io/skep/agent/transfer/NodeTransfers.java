@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +38,7 @@ public final class NodeTransfers implements AutoCloseable {
 
   private final Dialer dialer;
   private final List<Carrier<?>> carriers;
-  private final Map<String, TransferEnd> ends = new LinkedHashMap<>();
+  private final Map<String, TransferEnd> ends = new HashMap<>();
   private final Map<String, Integer> unasked = new HashMap<>();
 
   /** Creates those of a node that has these carriers. */
@@ -74,15 +73,6 @@ public final class NodeTransfers implements AutoCloseable {
     return end.ended()
         .completeOnTimeout(false, WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(_ -> end.state());
-  }
-
-  /** Says how far a transfer is, without keeping it alive. */
-  public synchronized AgentAnswer read(AgentQuestion.ReadTransfer asked) {
-    return ends.values().stream()
-        .filter(end -> end.order().cargo().place().equals(asked.place()))
-        .reduce((_, later) -> later)
-        .<AgentAnswer>map(TransferEnd::state)
-        .orElse(new AgentAnswer.Unable("it has no such transfer"));
   }
 
   /** Ends a transfer, if this node has it. */

@@ -18,23 +18,17 @@ import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.orchestrator.move.MoveStep;
 import io.skep.orchestrator.move.MoveSteps;
-import io.skep.protocol.AgentAnswer;
-import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.TransferProgress;
 import io.skep.protocol.VolumeCargo;
 import io.skep.state.Moves;
 import io.skep.state.SwarmView;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The routes that show and cancel moves. The leader answers, as only it can ask for the progress.
- */
+/** The routes that show and cancel moves. The leader answers, as only it knows the progress. */
 public record MoveRoutes(Gate gate) {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
-
   /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/moves", gate.leading(_ -> list()));
@@ -44,24 +38,16 @@ public record MoveRoutes(Gate gate) {
 
   private CompletionStage<ApiResponse> list() {
     SwarmView view = gate.manager().view().current();
-    List<CompletableFuture<ObjectNode>> all =
-        view.shared().moves().newest().stream()
-            .map(id -> json(view, id).toCompletableFuture())
-            .toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              ObjectNode answer = Json.object();
-              ArrayNode moves = answer.putArray("moves");
-              all.forEach(each -> moves.add(each.join()));
-              return ApiResponse.json(200, answer);
-            });
+    ObjectNode answer = Json.object();
+    ArrayNode moves = answer.putArray("moves");
+    view.shared().moves().newest().forEach(id -> moves.add(json(view, id)));
+    return CompletableFuture.completedStage(ApiResponse.json(200, answer));
   }
 
   private CompletionStage<ApiResponse> show(ApiRequest request) {
     SwarmView view = gate.manager().view().current();
-    return json(view, find(view, request.variable("id")))
-        .thenApply(json -> ApiResponse.json(200, json));
+    return CompletableFuture.completedStage(
+        ApiResponse.json(200, json(view, find(view, request.variable("id")))));
   }
 
   private CompletionStage<ApiResponse> cancel(ApiRequest request) {
@@ -105,26 +91,19 @@ public record MoveRoutes(Gate gate) {
         .orElseThrow(() -> new ApiException(404, "move " + asked + " not found"));
   }
 
-  private CompletionStage<ObjectNode> json(SwarmView view, MoveId id) {
+  private ObjectNode json(SwarmView view, MoveId id) {
     MoveSteps steps = new MoveSteps(view, id, view.shared().moves().get(id).orElseThrow());
-    MoveStep step = steps.next();
-    ObjectNode json = MoveJson.move(steps, step instanceof MoveStep.Wait(String why) ? why : "");
-    if (!(step instanceof MoveStep.Copy)) {
-      return CompletableFuture.completedStage(json);
-    }
-    AgentQuestion question = new AgentQuestion.ReadTransfer(VolumeCargo.place(steps.name()));
-    return gate.manager()
-        .agents()
-        .ask(steps.move().spec().from().id(), question, PATIENCE)
-        .thenApply(
-            answer -> {
-              if (answer.orElse(null) instanceof AgentAnswer.Transferred now) {
-                json.put("waitsFor", now.error())
-                    .putObject("progress")
-                    .put("bytes", now.done())
-                    .put("total", now.total());
-              }
-              return json;
-            });
+    TransferProgress progress = gate.manager().progress();
+    String place = VolumeCargo.place(steps.name());
+    ObjectNode json =
+        MoveJson.move(
+            steps,
+            steps.next() instanceof MoveStep.Wait(String why) ? why : progress.trouble(place));
+    progress.lines().stream()
+        .filter(line -> line.cargo().place().equals(place))
+        .forEach(
+            line ->
+                json.putObject("progress").put("bytes", line.done()).put("total", line.total()));
+    return json;
   }
 }

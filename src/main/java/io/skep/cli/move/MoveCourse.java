@@ -105,7 +105,10 @@ public final class MoveCourse {
     return switch (move.path("phase").asText()) {
       case "done", "failed", "discarding" -> true;
       case "tidying" ->
-          !move.path("waitsFor").asText().isEmpty() || !move.path("problem").asText().isEmpty();
+          !move.path("problem").asText().isEmpty()
+              || (!move.path("waitsFor").asText().isEmpty()
+                  && !move.path("drain").asBoolean()
+                  && move.path("part").asInt() == move.path("parts").size() - 1);
       default -> false;
     };
   }

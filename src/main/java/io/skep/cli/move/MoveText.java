@@ -15,6 +15,7 @@ final class MoveText {
 
   private final PrintWriter out;
   private final Map<String, String> shown = new HashMap<>();
+  private final Map<Integer, Long> steps = new HashMap<>();
 
   MoveText(PrintWriter out) {
     this.out = out;
@@ -57,13 +58,16 @@ final class MoveText {
         }
       } else if (move.path("problem").asText().isEmpty()) {
         JsonNode progress = move.path("progress");
+        boolean copies = move.path("phase").asText().equals("copying");
         long step =
             STEPS * progress.path("bytes").asLong() / Math.max(1, progress.path("total").asLong());
-        once("part " + i, move.path("phase").asText() + step, slots(part) + ": " + state(move));
+        // Later copies count from 0 again, although they send only what has changed.
+        long furthest = steps.merge(i, copies ? step : STEPS + 1, Math::max);
+        once("part " + i, "step " + furthest, slots(part) + ": " + state(move));
       }
     }
     if (!move.path("waitsFor").asText().isEmpty()
-        && !move.path("phase").asText().equals("stopping")) {
+        && !move.path("waitsFor").asText().endsWith(" stops")) {
       once("waits", move.path("waitsFor").asText(), "waiting: " + move.path("waitsFor").asText());
     }
   }
@@ -84,8 +88,7 @@ final class MoveText {
     }
     return switch (move.path("phase").asText()) {
       case "copying" -> "copying to " + to + bytes;
-      case "stopping" -> "stopping, to copy the rest" + bytes;
-      case "switching" -> "switching to " + to;
+      case "stopping", "switching" -> "stopping, to copy the rest";
       case "tidying" -> "moved; setting the old copy aside";
       case "draining" -> "moved; draining the node";
       default -> "moved";
