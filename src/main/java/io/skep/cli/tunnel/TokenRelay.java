@@ -92,9 +92,11 @@ public final class TokenRelay {
       int end = start.append(new String(bytes, offset, length, ISO_8859_1)).indexOf("\r\n\r\n");
       if (end >= 0) {
         String head = start.substring(0, end).replaceAll("(?i)\r\nAuthorization:[^\r]*", "");
-        String last = UPGRADE.matcher(head).find() ? "" : "\r\nConnection: close";
+        if (!UPGRADE.matcher(head).find()) {
+          head = head.replaceAll("(?i)\r\nConnection:[^\r]*", "") + "\r\nConnection: close";
+        }
         out.write(
-            (head + last + "\r\nAuthorization: " + authorization + start.substring(end))
+            (head + "\r\nAuthorization: " + authorization + start.substring(end))
                 .getBytes(ISO_8859_1));
         isPassing = true;
       } else if (start.length() > LONGEST_HEAD) {
