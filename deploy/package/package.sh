@@ -2,10 +2,11 @@
 
 package_usage() {
   cat <<'EOF'
-Usage: skep package [--arch amd64|arm64] [--no-caches] [tar] [deb] [image]
+Usage: skep package [--arch amd64|arm64] [--no-caches] [tar] [deb] [client] [image]
 
-Builds packages with a Java runtime of their own in target/dist; by default tar and deb. The image
-is made of Debian's packages, and needs root but neither an engine nor a registry.
+Builds packages in target/dist; by default tar, deb and client. The client is the skep command
+alone, for any system with Java; the others have a Java runtime of their own. The image is made of
+Debian's packages, and needs root but neither an engine nor a registry.
 
   --arch ARCH   the architecture, by default this machine's. Packages for another one have the
                 runtime of Debian 13 and no start-up caches
@@ -27,7 +28,7 @@ package() {
     case $argument in
       --arch) arch=${1:-} && shift $(($# > 0)) ;;
       --arch=*) arch=${argument#*=} ;;
-      tar | deb | image) kinds="$kinds $argument" ;;
+      tar | deb | client | image) kinds="$kinds $argument" ;;
       --no-caches) with_caches= ;;
       -h | --help) package_usage && exit 0 ;;
       *) die "unknown argument: $argument (see 'skep package --help')" ;;
@@ -66,14 +67,15 @@ package() {
   add_program
   add_documents
   settle "$tree" # before the caches, which fit only jars of the same time
+  [ "$kinds" != " client" ] || with_caches=
   [ -z "$with_caches" ] || ! runtime_runs_here || add_caches
-  for kind in ${kinds:-tar deb}; do
+  for kind in ${kinds:-tar deb client}; do
     say "packing: $kind"
     "pack_$kind"
   done
   cp "$home/target/bom.json" "$dist/skep-$release.cdx.json"
   (cd "$dist" && sha256sum skep* >SHA256SUMS && du -h "$dist"/*)
-  say "these packages need $arch and glibc $(runtime_glibc) or newer"
+  [ "$kinds" = " client" ] || say "the packages for nodes need $arch and glibc $(runtime_glibc) or newer"
 }
 
 # Gives all files in the folder $1 the same time and usual modes.
@@ -126,6 +128,11 @@ add_caches() {
 }
 
 pack_tar() { archive -C "$work" "skep-$release" | gzip -n >"$dist/skep-$release-linux-$arch.tar.gz"; }
+
+pack_client() {
+  "$home/deploy/package/client/pack.sh" "$home/target" "$work/skep-$release-client" \
+    "$dist/skep-$release-client.tar.gz" "$share/doc/skep/licenses"
+}
 
 # Puts the files where Debian has such files, below the folder $1.
 lay_out() {

@@ -133,6 +133,10 @@ if ls "$dist"/*-linux-*.tar.gz >/dev/null 2>&1; then
   step "the tarball"
   on 'tar -C /opt -xf /dist/*-linux-*.tar.gz; /opt/skep-*/skep version'
 fi
+if ls "$dist"/*-client.tar.gz >/dev/null 2>&1; then
+  step "the client alone"
+  on 'tar -C /srv -xf /dist/*-client.tar.gz; JAVA_HOME=/usr/lib/skep/runtime /srv/skep-*-client/skep ps'
+fi
 if ls "$dist"/*-image.tar.gz >/dev/null 2>&1; then
   step "the image takes the same swarm over"
   on 'systemctl stop skep; docker load -qi /dist/*-image.tar.gz
