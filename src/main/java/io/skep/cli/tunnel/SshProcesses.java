@@ -104,18 +104,20 @@ final class SshProcesses {
     return all;
   }
 
-  /** Whether the user's settings share connections, which then serve several commands. */
+  /** Whether the user's settings have a shared connection that outlasts this command. */
   private synchronized boolean userShares() throws IOException {
     if (userShares == null) {
       Process query = start(LOGIN, List.of("-G"), List.of()).process();
       query.getOutputStream().close();
       List<String> settings =
           new String(query.getInputStream().readAllBytes(), UTF_8).lines().toList();
+      boolean persists =
+          !settings.contains("controlmaster false") && !settings.contains("controlpersist no");
       userShares =
           settings.stream()
               .filter(line -> line.startsWith("controlpath "))
               .map(line -> Path.of(line.substring(line.indexOf(' ') + 1)))
-              .anyMatch(path -> Files.exists(path) || !settings.contains("controlmaster false"));
+              .anyMatch(path -> Files.exists(path) || persists);
     }
     return userShares;
   }

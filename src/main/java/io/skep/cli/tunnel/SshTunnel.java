@@ -26,8 +26,9 @@ public final class SshTunnel implements AutoCloseable {
   private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(8);
 
   private static final int LONGEST_HEAD = 8192;
-  private static final int SSH_FAILED = 255;
-  private static final int NOT_FOUND = 127;
+
+  /** The exit codes of a shell that cannot start docker, and that of ssh itself. */
+  private static final List<Integer> NOT_STARTED = List.of(126, 127, 255);
 
   private final SshAddress given;
   private final String skepSocket;
@@ -97,9 +98,7 @@ public final class SshTunnel implements AutoCloseable {
     }
     try {
       String problem = problem(first, head);
-      boolean dockerRan =
-          isHttp(head)
-              || (head.isEmpty() && !List.of(SSH_FAILED, NOT_FOUND).contains(first.status()));
+      boolean dockerRan = isHttp(head) || (head.isEmpty() && !NOT_STARTED.contains(first.status()));
       if (wasFound || !dockerRan || skepSocket.isEmpty() || !given.socket().isEmpty()) {
         throw new IOException(problem);
       }
