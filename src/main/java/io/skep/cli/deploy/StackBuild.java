@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerEnvironment;
 import io.skep.cli.compose.ImageBuilder;
+import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,6 +82,11 @@ final class StackBuild implements AutoCloseable {
     JsonNode swarm = client.get("/info").path("Swarm");
     if (!swarm.path("ControlAvailable").asBoolean()) {
       throw new CommandFailed("host: " + api.endpoint() + " (expected: a manager of the swarm)");
+    }
+    // An earlier manager goes by the name, and would answer a new build with "needs no change".
+    if (!Feature.IMAGE_SENDING.isIn(client.get("/skep/v1/upgrade").path("newest").asInt())) {
+      throw new CommandFailed(
+          "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
     }
     return swarm.path("NodeID").asText();
   }
