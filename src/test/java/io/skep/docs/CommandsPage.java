@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** Renders picocli's commands for the command reference. */
 final class CommandsPage {
   /** The options that the page describes once, for all clients of the API. */
-  private static final Set<String> SHARED = Set.of("--host", "--json");
+  private static final Set<String> SHARED = Set.of("--host", "--context", "--json");
 
   private CommandsPage() {}
 
@@ -30,7 +30,7 @@ final class CommandsPage {
   /** Returns the table of the options that all clients of the API have. */
   static String sharedOptions(CommandSpec skep) {
     Markdown page = new Markdown();
-    CommandSpec client = skep.subcommands().get("health").getCommandSpec();
+    CommandSpec client = skep.subcommands().get("version").getCommandSpec();
     page.table(
         List.of("Option", "Meaning"), client.options().stream().map(CommandsPage::row).toList());
     return page.toString();
