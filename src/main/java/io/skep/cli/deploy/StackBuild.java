@@ -56,6 +56,9 @@ final class StackBuild implements AutoCloseable {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
     isComplete = true;
+    if (!isDryRun) {
+      close(); // Users often end the command while it follows the deployment.
+    }
     return node;
   }
 
@@ -140,5 +143,6 @@ final class StackBuild implements AutoCloseable {
             warn.accept("cannot tidy up after the build of " + image + ": " + failure.getMessage());
           }
         });
+    before.clear();
   }
 }
