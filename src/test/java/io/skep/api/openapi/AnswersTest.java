@@ -379,8 +379,9 @@ final class AnswersTest {
     String moves = SKEP + "/nodes/" + from + "/moves";
     api.post(moves + "/" + api.post(moves, "{'slot':'db'}").path("id").asText() + "/cancel");
     api.delete("/services/dump");
-    until(() -> api.send("POST", moves, "{}").status() == 202);
-    until(() -> api.get(SKEP + "/moves/db").path("phase").asText().equals("done"));
+    await().atMost(LocalDaemon.SOON).untilAsserted(() -> api.post(moves, "{'slot':'db'}"));
+    manager.skep("data", "watch", "db").orThrow();
+    api.get(SKEP + "/moves/db");
     api.get(SKEP + "/moves");
     api.delete("/services/db");
   }
