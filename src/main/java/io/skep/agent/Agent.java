@@ -166,7 +166,17 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
           TaskSteps steps =
               new TaskSteps(
-                  node, engine, networks, clock, calls, store, memory, sockets, volumes, settings);
+                  node,
+                  engine,
+                  networks,
+                  clock,
+                  calls,
+                  store,
+                  memory,
+                  sockets,
+                  volumes,
+                  moves == null ? null : moves.movedAway(),
+                  settings);
           ActorRef<EngineMonitor.Command> monitor =
               context.spawn(
                   EngineMonitor.create(node, engine, volumes, calls, settings, context.getSelf()),

@@ -8,6 +8,7 @@ import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.move.MovedAway;
 import io.skep.agent.session.Backoff;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,7 @@ final class TaskSteps {
   private final FailedOutputs outputs;
   private final EarlierContainers earlier;
   private final ProjectContainers projects;
+  private final @Nullable MovedAway moved;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -71,6 +74,7 @@ final class TaskSteps {
       MemoryFolder memory,
       TaskSockets sockets,
       NodeVolumes volumes,
+      @Nullable MovedAway moved,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
@@ -88,6 +92,7 @@ final class TaskSteps {
     var _ = calls.free(daemons::holdLock);
     this.earlier = new EarlierContainers(node, engine, calls, settings.call(), daemons::isLive);
     this.projects = new ProjectContainers(engine);
+    this.moved = moved;
     this.calls = calls;
     this.store = store;
     this.settings = settings;
@@ -256,7 +261,10 @@ final class TaskSteps {
           if (dismissed.getAsBoolean()) {
             return new Done(StepResult.NOTHING);
           }
-          Optional<String> obstacle = new SharedContainers(engine).obstacle(task);
+          Optional<String> obstacle =
+              new SharedContainers(engine)
+                  .obstacle(task)
+                  .or(() -> moved == null ? Optional.empty() : MovedVolumes.obstacle(moved, task));
           return obstacle.isPresent() ? new Blocked(obstacle.get()) : new Done(work.create(task));
         });
   }

@@ -8,8 +8,11 @@ import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.SecretId;
+import io.skep.model.SlotData;
 import io.skep.model.spec.ContainerOption;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
@@ -54,7 +57,27 @@ final class AssignedDependencies {
         view.allows(Feature.DEVICES) && DeviceLabel.isAsked(task.spec()),
         task.volumes(),
         null,
-        view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty());
+        view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty(),
+        node == null ? List.of() : homes(view, task, id, node));
+  }
+
+  /** Returns the sources whose data the task is meant to find on its node. */
+  private static List<String> homes(SwarmView view, Task task, NodeId id, Node node) {
+    SlotData data = view.shared().homes().of(OneOff.ownerName(task.serviceName())).get(task.slot());
+    if (data == null || !task.lacksContainer() || movesFreely(view, task)) {
+      return List.of();
+    }
+    String hostname = node.description() == null ? null : node.description().hostname();
+    return data.homes().stream()
+        .filter(home -> home.node().equals(id) || home.isOn(hostname, node.status().address()))
+        .map(SlotData.Home::source)
+        .toList();
+  }
+
+  private static boolean movesFreely(SwarmView view, Task task) {
+    return view.service(OneOff.owner(task.serviceId()))
+        .filter(service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.Freely)
+        .isPresent();
   }
 
   private static String text(@Nullable String given) {

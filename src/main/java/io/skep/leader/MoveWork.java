@@ -115,7 +115,8 @@ final class MoveWork {
           order(
               steps,
               node,
-              new AgentQuestion.SetVolumesAside(steps.name(), version, volumes),
+              new AgentQuestion.SetVolumesAside(
+                  steps.name(), version, volumes, steps.move().present().to().hostname()),
               names -> new MoveEvent.OldCopyKept(part, names));
       case MoveStep.Discard(NodeId node) ->
           order(

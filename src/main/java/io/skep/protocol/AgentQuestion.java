@@ -91,8 +91,10 @@ public sealed interface AgentQuestion {
    *
    * @param version the index of the event behind the order; data that a later event has brought
    *     here stay in place
+   * @param to the host name of the node that has them now
    */
-  record SetVolumesAside(String move, long version, List<String> volumes) implements AboutMove {
+  record SetVolumesAside(String move, long version, List<String> volumes, String to)
+      implements AboutMove {
     /** Copies the list. */
     public SetVolumesAside {
       volumes = List.copyOf(volumes);

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param volumes the cluster volumes that the scheduler has chosen for its mounts
  * @param drivers null unless the task needs values from secret drivers
  * @param options whether the leader vouches for the task's container options, as for its devices
+ * @param homes until it has a container: the sources of its mounts whose data the swarm believes on
+ *     this host
  */
 public record TaskDependencies(
     String hostname,
@@ -35,7 +37,8 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -47,6 +50,7 @@ public record TaskDependencies(
     networks = orEmpty(networks);
     overlays = orEmpty(overlays);
     volumes = orEmpty(volumes);
+    homes = orEmpty(homes);
   }
 
   /** Those of a task without devices and cluster volumes. */
@@ -69,7 +73,8 @@ public record TaskDependencies(
         false,
         List.of(),
         null,
-        false);
+        false,
+        List.of());
   }
 
   /** Replaces a list that older managers do not send. */
@@ -95,6 +100,7 @@ public record TaskDependencies(
         devices,
         volumes,
         supply,
-        options);
+        options,
+        homes);
   }
 }

@@ -201,7 +201,7 @@ final class SimulatedDisks {
               .filter(staging -> staging.adopted || !isUsed(node, names))
               .map(staging -> adopt(node.id(), staging, names))
               .orElse(false);
-      case AgentQuestion.SetVolumesAside(String _, long version, List<String> names) -> {
+      case AgentQuestion.SetVolumesAside(String _, long version, List<String> names, String _) -> {
         names.stream()
             .map(name -> new Place(node.id(), name))
             .filter(place -> arrivals.getOrDefault(place, 0L) < version)

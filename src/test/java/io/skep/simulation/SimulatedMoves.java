@@ -81,7 +81,7 @@ final class SimulatedMoves {
         return order(steps, node, order, steps.moved(Map.of()));
       }
       case MoveStep.SetAside(NodeId node) -> {
-        AgentQuestion order = new AgentQuestion.SetVolumesAside(steps.name(), version, volumes);
+        AgentQuestion order = new AgentQuestion.SetVolumesAside(steps.name(), version, volumes, "");
         return order(steps, node, order, new MoveEvent.OldCopyKept(part, Map.of()));
       }
       case MoveStep.Discard(NodeId node) -> {

@@ -26,11 +26,13 @@ final class Arrivals {
   private static final String NO_COPY = "the node has no complete copy from this move";
 
   private final MoveLedger ledger;
+  private final MovedAway movedAway;
 
   /** By move, and by the copy's path, which changes when the engine restarts. */
   private final Map<String, Map<Path, TreeReceiver>> receivers = new ConcurrentHashMap<>();
 
-  Arrivals(MoveLedger ledger) {
+  Arrivals(MoveLedger ledger, MovedAway movedAway) {
+    this.movedAway = movedAway;
     this.ledger = ledger;
   }
 
@@ -144,6 +146,7 @@ final class Arrivals {
     Trees.delete(staging.pool(name));
     Optional<String> aside = host.setAside(name, "replaced", order.move());
     ledger.arrived(name, new Arrival(order.move(), order.version()));
+    movedAway.forget(host.folder(), name::equals);
     Map<String, String> labels = state.labels().get(name);
     if (labels == null) {
       Files.delete(staging.copy(name));

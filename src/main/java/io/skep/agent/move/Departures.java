@@ -36,11 +36,13 @@ final class Departures {
   }
 
   private final MoveLedger ledger;
+  private final MovedAway movedAway;
 
   /** A running pass has taken its memory out, so a second one of its move begins without. */
   private final Map<String, Memory> resting = new ConcurrentHashMap<>();
 
-  Departures(MoveLedger ledger) {
+  Departures(MoveLedger ledger, MovedAway movedAway) {
+    this.movedAway = movedAway;
     this.ledger = ledger;
   }
 
@@ -136,6 +138,9 @@ final class Departures {
     for (String name : order.volumes()) {
       if (!ledger.hasArrivedAfter(name, order.version())) {
         host.requireNoRunning(List.of(name), VolumeSurvey.User::writable);
+        if (!host.isEmpty(name)) {
+          movedAway.note(host.folder(), name, order.to());
+        }
         host.setAside(name, "moved", order.move()).ifPresent(aside -> names.put(name, aside));
       }
     }

@@ -76,6 +76,10 @@ final class HostVolumes {
   }
 
   Path data(String name) {
+    return data(folder, name);
+  }
+
+  static Path data(Path folder, String name) {
     return folder.resolve(name).resolve(DATA);
   }
 

@@ -29,6 +29,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   private final Engine engine;
   private final EngineCalls calls;
+  private final MovedAway movedAway;
   private final Departures departures;
   private final Arrivals arrivals;
   private final Semaphore orders = new Semaphore(MOST_ORDERS);
@@ -48,8 +49,14 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     this.engine = engine;
     this.calls = calls;
     MoveLedger ledger = new MoveLedger(folder.resolve("ledger.json"));
-    this.departures = new Departures(ledger);
-    this.arrivals = new Arrivals(ledger);
+    this.movedAway = new MovedAway(engine);
+    this.departures = new Departures(ledger, movedAway);
+    this.arrivals = new Arrivals(ledger, movedAway);
+  }
+
+  /** Returns the volumes that have left this host. */
+  public MovedAway movedAway() {
+    return movedAway;
   }
 
   @Override

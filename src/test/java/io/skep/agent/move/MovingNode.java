@@ -28,6 +28,10 @@ final class MovingNode implements AutoCloseable {
     moves = new VolumeMoves(engine, calls, folder);
   }
 
+  MovedAway movedAway() {
+    return moves.movedAway();
+  }
+
   Path data(String volume) {
     return engine.volumes().folder().resolve(volume).resolve("_data");
   }
@@ -48,7 +52,9 @@ final class MovingNode implements AutoCloseable {
   }
 
   AgentAnswer setAside(String move, long version, String... volumes) {
-    return moves.answer(new AgentQuestion.SetVolumesAside(move, version, List.of(volumes))).join();
+    return moves
+        .answer(new AgentQuestion.SetVolumesAside(move, version, List.of(volumes), "n2"))
+        .join();
   }
 
   AgentAnswer discard(String move, long version) {

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -239,6 +240,30 @@ class VolumeMovesTest {
     b.restart();
     assertThat(order.get()).isEqualTo(expected);
     return crashed;
+  }
+
+  @Test
+  void aVolumeThatHasLeftIsMissedUntilItIsFilledOrBegunAnew() throws IOException {
+    a.pass(b, "m1", 1, true, "db");
+    a.setAside("m1", 3, "db");
+    engineA.volumes().removeIfUnused("db.moved-m1");
+    try (MovingNode later = new MovingNode(engineA, folder.resolve("joined-again"))) {
+      Supplier<Optional<String>> expecting =
+          () -> later.movedAway().obstacle("db"::equals, "db"::equals);
+      assertThat(later.movedAway().obstacle("other"::equals, "other"::equals)).isEmpty();
+      assertThat(expecting.get().orElseThrow())
+          .startsWith("waiting for volume db, which has moved from this host to n2");
+      assertThat(later.movedAway().obstacle("db"::equals, _ -> false)).isEmpty();
+      assertThat(expecting.get()).isEmpty();
+
+      engineA.volumes().create("db", Map.of(), Map.of());
+      write(a, "db", "anew");
+      later.setAside("m2", 13, "db");
+      engineA.volumes().create("db", Map.of(), Map.of());
+      assertThat(expecting.get()).isPresent();
+      write(a, "db", "copied back by hand");
+      assertThat(expecting.get()).isEmpty();
+    }
   }
 
   @Test
