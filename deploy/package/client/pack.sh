@@ -18,7 +18,8 @@ if [ -n "$licenses" ]; then
   mkdir "$tree/licenses"
   for jar in "$tree"/lib/*.jar; do
     name=$(basename "$jar" .jar)
-    grep "^$name: " "$licenses/INDEX" >>"$tree/licenses/INDEX"
+    grep "^$name: " "$licenses/INDEX" >>"$tree/licenses/INDEX" ||
+      { echo "pack.sh: $licenses/INDEX does not list $name" >&2 && exit 1; }
     [ ! -f "$licenses/$name.txt" ] || cp "$licenses/$name.txt" "$tree/licenses"
   done
   sed 's/^[^ ]* //; s/ or /\n/g' "$tree/licenses/INDEX" | while IFS= read -r id; do

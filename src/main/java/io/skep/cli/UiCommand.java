@@ -7,6 +7,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
 import io.skep.cli.tunnel.SshTunnel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import picocli.CommandLine.Command;
@@ -59,7 +60,9 @@ final class UiCommand implements Runnable {
     }
     URI link = link(0);
     try {
-      int local = tunnel.forward(new InetSocketAddress(LOOPBACK, port), link.getRawAuthority());
+      int local =
+          tunnel.forward(
+              new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK), port), link.getRawAuthority());
       print("http://" + LOOPBACK + ":" + local + link.getRawPath() + "#" + link.getRawFragment());
     } catch (IOException e) {
       throw new CommandFailed("cannot forward the dashboard's port: " + e.getMessage());
