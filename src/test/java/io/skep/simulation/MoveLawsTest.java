@@ -99,7 +99,7 @@ final class MoveLawsTest {
           MutatedProduct.of(defect.mutation())
               .loadClass(MoveStory.class.getName())
               .getMethod("breaks", String.class, long.class)
-              .invoke(null, defect.law(), 400L);
+              .invoke(null, defect.law(), 200L);
       if (!caught.equals(true)) {
         missed.add(defect.mutation().name());
       }

@@ -4,8 +4,10 @@ import static io.skep.simulation.Laws.hold;
 
 import io.skep.entity.move.Move;
 import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveEvent;
 import io.skep.entity.move.MovePhase;
 import io.skep.entity.move.MoveSpec;
+import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.Task;
 import io.skep.model.MoveId;
@@ -14,6 +16,7 @@ import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.container.Mount;
@@ -62,6 +65,7 @@ public final class MoveStory {
   private final Chance chance;
   private final Hosts hosts;
   private final Map<String, Specs> services = new HashMap<>();
+  private boolean strikes;
 
   MoveStory(long seed) {
     this.seed = seed;
@@ -70,6 +74,7 @@ public final class MoveStory {
     disks = new SimulatedDisks(swarm);
     hosts = new Hosts(swarm);
     swarm.equipLeaders(leader -> new SimulatedMoves(swarm, leader, disks));
+    swarm.listen((_, after, event) -> strike(after, event));
     new Administrator(swarm).initialize(Release.CURRENT.format());
   }
 
@@ -124,6 +129,7 @@ public final class MoveStory {
       join();
     }
     boolean dark = chance.below(4) > 0;
+    strikes = chance.half();
     if (dark) {
       hosts.darken();
       swarm.troubles().deathAtEvent = Math.min(swarm.troubles().deathAtEvent, 0.3);
@@ -131,6 +137,39 @@ public final class MoveStory {
     for (int acts = 20 + chance.below(40); acts > 0; acts--) {
       act(chance.below(dark ? ACTS + Hosts.FAULTS : ACTS));
       pass(chance.millis(chance.any(10, 500, 3000, 20_000)));
+    }
+  }
+
+  /** The late phases are short, so faults are also aimed at them. */
+  private void strike(SwarmView view, LoggedEvent logged) {
+    if (strikes && logged.recorded().event() instanceof MoveEvent.Step && chance.below(4) == 0) {
+      Move move = view.shared().moves().get(new MoveId(logged.id())).orElseThrow().value();
+      swarm
+          .time()
+          .after(chance.millis(5), () -> strike(move.spec().from().id(), move.present().to().id()));
+    }
+  }
+
+  private void strike(NodeId from, NodeId to) {
+    NodeId one = chance.any(from, to);
+    Optional<SimulatedNode> host =
+        swarm.nodes().stream().filter(it -> it.id().equals(one)).findAny();
+    switch (chance.below(4)) {
+      case 0 -> host.ifPresent(SimulatedNode::powerOff);
+      case 1 -> host.ifPresent(it -> it.reachable(false));
+      case 2 -> swarm.killLeader();
+      default -> {
+        disks.fill(one, true);
+        swarm
+            .view()
+            .node(to)
+            .map(Versioned::value)
+            .map(
+                it ->
+                    new NodeCommand.UpdateNode(
+                        DrainDeadline.draining(it.spec(), "0"), it.revision()))
+            .ifPresent(drain -> swarm.users().node(to, drain, swarm.user()));
+      }
     }
   }
 
@@ -242,6 +281,7 @@ public final class MoveStory {
   }
 
   private void peace() {
+    strikes = false;
     hosts.makePeace();
     swarm.nodes().forEach(node -> disks.fill(node.id(), false));
     swarm.join(Specs.node("active", Map.of()), Specs.description("spare", 8));

@@ -195,29 +195,34 @@ final class SimulatedDisks {
 
   /** Obeys an order; returns false if it cannot now. */
   boolean obey(SimulatedNode node, AgentQuestion order) {
-    return switch (order) {
-      case AgentQuestion.AdoptVolumes(String move, long version, List<String> names) ->
-          staging(node, move, version)
-              .filter(staging -> staging.adopted || !isUsed(node, names))
-              .map(staging -> adopt(node.id(), staging, names))
-              .orElse(false);
-      case AgentQuestion.SetVolumesAside(String _, long version, List<String> names, String _) -> {
-        names.stream()
-            .map(name -> new Place(node.id(), name))
-            .filter(place -> arrivals.getOrDefault(place, 0L) < version)
-            .forEach(
-                place -> {
-                  volumes.remove(place);
-                  arrivals.put(place, version);
-                });
-        yield true;
-      }
-      case AgentQuestion.DiscardVolumes(String move, long version) -> {
-        staging(node, move, version).ifPresent(staging -> discard(node.id(), staging));
-        yield true;
-      }
-      default -> throw new IllegalArgumentException(order.toString());
-    };
+    return !full.contains(node.id())
+        && switch (order) {
+          case AgentQuestion.AdoptVolumes(String move, long version, List<String> names) ->
+              staging(node, move, version)
+                  .filter(staging -> staging.adopted || !isUsed(node, names))
+                  .map(staging -> adopt(node.id(), staging, names))
+                  .orElse(false);
+          case AgentQuestion.SetVolumesAside(
+                  String _,
+                  long version,
+                  List<String> names,
+                  String _) -> {
+            names.stream()
+                .map(name -> new Place(node.id(), name))
+                .filter(place -> arrivals.getOrDefault(place, 0L) < version)
+                .forEach(
+                    place -> {
+                      volumes.remove(place);
+                      arrivals.put(place, version);
+                    });
+            yield true;
+          }
+          case AgentQuestion.DiscardVolumes(String move, long version) -> {
+            staging(node, move, version).ifPresent(staging -> discard(node.id(), staging));
+            yield true;
+          }
+          default -> throw new IllegalArgumentException(order.toString());
+        };
   }
 
   private boolean adopt(NodeId node, Staging staging, List<String> names) {
