@@ -20,8 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends an image from one engine to another. The sender offers its configuration and the list of
@@ -33,7 +32,6 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private static final int LARGEST_CONFIG = 4 << 20;
   private static final int MOST_LAYERS = 500;
   private static final long LARGEST_LAYER = 1L << 40;
-  private static final int MOST_DOUBTFUL = 100;
 
   /** How long an engine may take to begin, or to take more bytes. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -43,10 +41,16 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
    */
   private static final long SLOWEST = 1 << 20;
 
+  /** How long an export may take whose size is not known yet. */
+  private static final Duration LONGEST_EXPORT = Duration.ofMinutes(10);
+
   private final Engine engine;
 
-  /** The images whose last transfer has failed midway, perhaps because their files were misread. */
-  private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
+  /**
+   * The image whose transfer last failed midway. Its files may have been misread, so it is
+   * exported.
+   */
+  private volatile @Nullable PinnedImage doubtful;
 
   /** Creates it for a node's engine. */
   public ImageCarrier(Engine engine) {
@@ -64,38 +68,40 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
 
   @Override
   public void send(ImageCargo cargo, Link link) throws IOException {
+    try (Stall stall = new Stall(LONGEST_EXPORT)) {
+      stall.guard(() -> send(cargo.image(), link, stall));
+    }
+  }
+
+  private void send(PinnedImage image, Link link, Stall stall) throws IOException {
     DataOutputStream out = new DataOutputStream(link.out());
     DataInputStream in = new DataInputStream(link.in());
-    try (Stall stall = new Stall(PATIENCE.multipliedBy(10))) {
-      stall.guard(
-          () -> {
-            boolean exported = doubtful.remove(cargo.image());
-            Source source = exchange().open(cargo.image(), exported);
-            List<Layer> layers = source.layers();
-            offer(source.config(), layers, out);
-            Set<Layer> wanted = new LinkedHashSet<>();
-            for (Layer layer : layers) {
-              if (in.readBoolean()) {
-                wanted.add(layer);
-              }
-            }
-            if (!exported && doubtful.size() < MOST_DOUBTFUL) {
-              doubtful.add(cargo.image());
-            }
-            Duration work = time(layers);
-            stall.allow(work);
-            OutputStream watched = new Counted(out, _ -> stall.allow(work));
-            source.write(
-                wanted,
-                layer -> {
-                  out.writeInt(layers.indexOf(layer));
-                  return watched;
-                });
-            out.flush();
-            stall.allow(work.plus(PATIENCE));
-            in.readBoolean();
-            doubtful.remove(cargo.image());
+    boolean exported = image.equals(doubtful);
+    Source source = exchange().open(image, exported);
+    List<Layer> layers = source.layers();
+    offer(source.config(), layers, out);
+    Set<Layer> wanted = new LinkedHashSet<>();
+    for (Layer layer : layers) {
+      if (in.readBoolean()) {
+        wanted.add(layer);
+      }
+    }
+    Duration work = time(layers);
+    stall.allow(work);
+    OutputStream watched = new Watched(out, () -> stall.allow(work));
+    try {
+      source.write(
+          wanted,
+          layer -> {
+            out.writeInt(layers.indexOf(layer));
+            return watched;
           });
+      out.flush();
+      stall.suspend(); // The receiver watches its own engine.
+      in.readBoolean();
+    } catch (IOException e) {
+      doubtful = image;
+      throw e;
     }
   }
 
@@ -183,10 +189,10 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     return value;
   }
 
-  private static final class Counted extends FilterOutputStream {
-    private final IntConsumer written;
+  private static final class Watched extends FilterOutputStream {
+    private final Runnable written;
 
-    Counted(OutputStream out, IntConsumer written) {
+    Watched(OutputStream out, Runnable written) {
       super(out);
       this.written = written;
     }
@@ -194,7 +200,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
       out.write(bytes, from, length);
-      written.accept(length);
+      written.run();
     }
   }
 }

@@ -6,28 +6,22 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageExchange;
+import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.automation.Load;
-import io.skep.model.display.Sizes;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.node.Platform;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,9 +37,6 @@ public final class DockerExchange implements ImageExchange {
   private static final int MOST_REMEMBERED = 1000;
   private static final Pattern ID = Pattern.compile("(sha256:)?[0-9a-f]+");
 
-  /** Of how many images the layers are compared with those of a new one. */
-  private static final int MOST_COMPARED = 40;
-
   private final ImageRoutes engine;
   private final boolean local;
   private final Map<String, String> configs = remembered();
@@ -58,7 +49,7 @@ public final class DockerExchange implements ImageExchange {
    *
    * @param directory empty if the daemon cannot see it
    */
-  private record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
+  record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
 
   /**
    * Creates it.
@@ -85,7 +76,7 @@ public final class DockerExchange implements ImageExchange {
     store = null;
   }
 
-  private Store store() {
+  Store store() {
     Store known = store;
     if (known == null) {
       JsonNode info = engine.find("/info").orElseThrow();
@@ -130,7 +121,7 @@ public final class DockerExchange implements ImageExchange {
     return known;
   }
 
-  private static List<String> tags(JsonNode image) {
+  static List<String> tags(JsonNode image) {
     return Documents.texts(image.path("RepoTags"));
   }
 
@@ -262,120 +253,30 @@ public final class DockerExchange implements ImageExchange {
 
   @Override
   public Load load(PinnedImage image, byte[] config, List<Layer> offered) throws IOException {
-    return new LoadPlan(image, config, offered).begin();
+    return new LoadPlan(this, engine, image, config, offered).begin();
   }
 
-  /** Decides what one load needs. */
-  private final class LoadPlan {
-    private final Store target = store();
-    private final PinnedImage image;
-    private final byte[] config;
-    private final List<Layer> layers;
-    private final List<String> plain;
+  /** Returns as much of an image's inspection as tells its layers; empty if it is gone. */
+  Optional<JsonNode> layersOf(String id) {
+    return Optional.ofNullable(
+        inspections.computeIfAbsent(
+            id,
+            _ ->
+                inspect(id)
+                    .map(it -> ((ObjectNode) it).retain("Id", "RootFS", "Architecture"))
+                    .orElse(null)));
+  }
 
-    LoadPlan(PinnedImage image, byte[] config, List<Layer> offered) throws IOException {
-      this.image = image;
-      this.config = config;
-      this.layers = new ArrayList<>(offered);
-      if (!Documents.digest(config).equals(image.id())) {
-        throw new IOException("what was sent does not have the ID " + image.id());
-      }
-      this.plain = Documents.layersOf(config);
-      if (plain.size() != layers.size()) {
-        throw new IOException("what was sent has other layers than the image");
-      }
-    }
+  /** Gives an image its tag that the engine has loaded under this ID of its own. */
+  void loaded(String id, PinnedImage image) {
+    configs.put(id, image.id());
+    tag(id, image);
+  }
 
-    Load begin() throws IOException {
-      JsonNode said = Documents.JSON.readTree(config);
-      Platform wanted = new Platform(said.path("architecture").asText(), said.path("os").asText());
-      if (!wanted.asConstraint().suits(target.platform())) {
-        throw new IOException(
-            "the image is built for %s, and the node is %s"
-                .formatted(wanted.words(), target.platform().words()));
-      }
-      Set<Layer> missing = new LinkedHashSet<>(layers.subList(present(), layers.size()));
-      requireRoom(missing.stream().mapToLong(Layer::size).sum());
-      byte[] manifest = ImageLoad.manifest(config, layers);
-      String id = target.containerd() ? Documents.digest(manifest) : image.id();
-      Map<String, byte[]> documents =
-          target.containerd()
-              ? ImageLoad.containerd(config, manifest)
-              : ImageLoad.classic(config, layers);
-      String path = engine.versioned("/images/load?quiet=1");
-      return new ImageLoad(engine.connect(), path, missing, documents, error -> ended(id, error));
-    }
-
-    /** An engine first stores the layers, and then unpacks them. */
-    private void requireRoom(long size) throws IOException {
-      File disk = target.directory().map(Path::toFile).orElse(null);
-      if (disk != null && disk.getTotalSpace() > 0 && disk.getFreeSpace() / 2 < size) {
-        throw new IOException(
-            "no space left for the image: loading it takes %s in %s, where %s are free"
-                .formatted(Sizes.text(2 * size), disk, Sizes.text(disk.getFreeSpace())));
-      }
-    }
-
-    /**
-     * Returns how many of the lowest layers the engine has. Containerd may have them with another
-     * compression, so its own take their places in the list.
-     */
-    private int present() {
-      List<JsonNode> others =
-          engine
-              .list("/images/json", "{}")
-              .valueStream()
-              .sorted(
-                  Comparator.comparing(
-                      each ->
-                          tags(each).stream()
-                              .noneMatch(it -> it.startsWith(image.repository() + ":"))))
-              .limit(MOST_COMPARED)
-              .toList();
-      int most = 0;
-      for (JsonNode listed : others) {
-        JsonNode other =
-            inspections.computeIfAbsent(
-                listed.path("Id").asText(), id -> inspect(id).map(this::essence).orElse(null));
-        List<String> its = other == null ? List.of() : Documents.texts(other.at("/RootFS/Layers"));
-        int shared = 0;
-        while (shared < Math.min(its.size(), plain.size())
-            && its.get(shared).equals(plain.get(shared))) {
-          shared++;
-        }
-        if (other != null && shared > most) {
-          most = Math.max(most, target.containerd() ? adopt(other, shared) : shared);
-        }
-      }
-      return most;
-    }
-
-    private JsonNode essence(JsonNode inspected) {
-      return ((ObjectNode) inspected).retain("Id", "RootFS", "Architecture");
-    }
-
-    private int adopt(JsonNode other, int shared) {
-      try {
-        Path blobs = ImageDirectory.blobs(target.directory().orElseThrow(IOException::new));
-        List<Layer> own = ContainerdFiles.open(blobs, other).storedLayers();
-        int usable = Math.min(shared, own.size());
-        IntStream.range(0, usable).forEach(at -> layers.set(at, own.get(at)));
-        return usable;
-      } catch (IOException unreadable) {
-        return 0;
-      }
-    }
-
-    private void ended(String id, String error) throws IOException {
-      if (error.isEmpty()) {
-        configs.put(id, image.id());
-        tag(id, image);
-        return;
-      }
-      if (target.containerd() && inspect(id).filter(it -> tags(it).isEmpty()).isPresent()) {
-        engine.remove(id);
-      }
-      throw new IOException("its engine cannot load the image: " + error);
+  /** Containerd keeps an image whose layers it could not unpack. */
+  void discard(String id) {
+    if (store().containerd() && inspect(id).filter(it -> tags(it).isEmpty()).isPresent()) {
+      engine.remove(id);
     }
   }
 }
