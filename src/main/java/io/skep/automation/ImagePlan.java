@@ -3,6 +3,7 @@ package io.skep.automation;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
@@ -15,10 +16,14 @@ import java.util.Optional;
 public final class ImagePlan {
   private ImagePlan() {}
 
-  /** Returns the familiar name without its digest; empty if the image has only a digest. */
+  /**
+   * Returns the familiar name without its digest; empty if the image has only a digest, or is
+   * pinned by its ID.
+   */
   public static Optional<String> tag(ServiceSpec spec) {
     String[] parts = spec.image().split("@", 2);
     return Optional.of(parts[0])
+        .filter(_ -> PinnedImage.of(spec.image()).isEmpty())
         .filter(name -> parts.length == 1 || ImageName.isTagged(name))
         .map(ImageName::familiar)
         .filter(ImageName::isTagged);

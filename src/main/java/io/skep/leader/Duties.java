@@ -149,7 +149,8 @@ public final class Duties {
             _ -> OwnThreads.of(failed -> PullsAhead.lead(term, manager.questions(), failed))));
     ImageSending images = new ImageSending(term, manager.questions(), manager.progress());
     all.add(Duty.of("moves", _ -> OwnThreads.of(failed -> DataMoves.lead(term, images, failed))));
-    all.add(Duty.of("images", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
+    all.add(
+        Duty.of("image-sender", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {
       all.add(discovery(term, manager));

@@ -5,7 +5,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.model.Meta;
 import io.skep.model.image.PinnedImage;
 import io.skep.orchestrator.Effort;
-import io.skep.orchestrator.image.ImageDelivery;
+import io.skep.orchestrator.image.ImageDeliveries;
 import io.skep.orchestrator.image.ImageNeed;
 import io.skep.protocol.AgentQuestion;
 import io.skep.state.LoggedEvent;
@@ -120,7 +120,7 @@ final class ImageSender implements ViewListener {
                 sending
                     .run(
                         need.image(),
-                        ImageDelivery.of(need, view, term.clock().instant(), effort),
+                        ImageDeliveries.of(need, view, term.clock().instant(), effort),
                         cause,
                         () -> lasts(need))
                     .ifPresent(error -> conclude(need, error, sending.meta(cause))));
@@ -140,9 +140,7 @@ final class ImageSender implements ViewListener {
                           : wait.failed(error, meta.time(), term.limits()))
               .ifPresent(order -> await(term.timed().service(order.id(), order.command(), meta)));
       case ImageNeed.OfTasks it -> {
-        if (!error.isEmpty()) {
-          var _ = sending.ask(it.node(), new AgentQuestion.KeepImage(it.image(), error), SETTLING);
-        }
+        var _ = sending.ask(it.node(), new AgentQuestion.KeepImage(it.image(), error), SETTLING);
       }
       case ImageNeed.OfRelease _ -> {
         if (!error.isEmpty()) {

@@ -1,21 +1,15 @@
 package io.skep.orchestrator.image;
 
-import io.skep.entity.deployment.Deployment;
-import io.skep.entity.deployment.ImageStep;
-import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.node.Node;
-import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.Placement;
-import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Platform;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Eligibility;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -103,45 +97,6 @@ public final class ImageDelivery {
     this.placements = placements;
   }
 
-  /** Begins the one that meets a need. This may take a while. */
-  public static ImageDelivery of(ImageNeed need, SwarmView view, Instant now, Effort effort) {
-    PinnedImage image = need.image();
-    return switch (need) {
-      case ImageNeed.OfTasks tasks ->
-          new ImageDelivery(image, List.of(tasks.node()), Copies.ONE, List.of());
-      case ImageNeed.OfUpdate update ->
-          new ImageDelivery(
-              image,
-              update.in(view).map(wait -> wait.nodes(now, effort)).orElse(List.of()),
-              Copies.ONE,
-              List.of());
-      case ImageNeed.OfRelease release ->
-          new ImageDelivery(
-              image,
-              List.of(),
-              Copies.TWO_IF_POSSIBLE,
-              placements(view.service(release.id()).stream().map(it -> it.value().spec())));
-      case ImageNeed.OfDeployment(DeploymentId id, ImageStep step) -> {
-        Deployment deployment = view.shared().deployments().get(id).orElseThrow();
-        yield new ImageDelivery(
-            image,
-            step.nodes(),
-            deployment.spec().allowPending() ? Copies.TWO_IF_POSSIBLE : Copies.TWO,
-            placements(
-                deployment.changes().services().stream()
-                    .flatMap(ServiceStep::specs)
-                    .filter(spec -> spec.image().equals(image.reference()))));
-      }
-    };
-  }
-
-  private static List<Placement> placements(Stream<ServiceSpec> specs) {
-    return specs
-        .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
-        .flatMap(task -> Stream.ofNullable(task.placement()))
-        .toList();
-  }
-
   /** Notes whether a node has the image. */
   public void answered(NodeId node, boolean hasImage) {
     has.put(node, hasImage);
@@ -153,12 +108,9 @@ public final class ImageDelivery {
     errors.put(node, why);
   }
 
-  /** Notes a transfer that has succeeded. The receiver is asked again, which tells its tasks. */
+  /** Notes a transfer that has succeeded. */
   public void sent(Way way) {
-    failures.merge(way, 1, Integer::sum); // in case the image vanishes again and again
-    errors.put(way.to(), "the image is gone after its arrival");
-    has.remove(way.to());
-    silences.remove(way.to());
+    has.put(way.to(), true);
   }
 
   /**
@@ -185,7 +137,15 @@ public final class ImageDelivery {
     List<NodeId> unknown = up.stream().filter(node -> !has.containsKey(node)).toList();
     List<NodeId> fresh = unknown.stream().filter(node -> !silences.containsKey(node)).toList();
     if (open.stream().anyMatch(fresh::contains)) {
-      return ask(open.stream().filter(fresh::contains));
+      // What a deployment brings is most often new, so its senders are looked for at once.
+      return ask(
+          fresh.stream()
+              .filter(
+                  node ->
+                      open.contains(node)
+                          || (copies != Copies.ONE
+                              && isManager(view, node)
+                              && !node(view, node).isSilent())));
     }
     boolean needsSpare = copies != Copies.ONE && holders.size() + open.size() < 2;
     List<NodeId> lacking = open.stream().filter(has::containsKey).toList();
@@ -325,7 +285,7 @@ public final class ImageDelivery {
   }
 
   private static boolean isManager(SwarmView view, NodeId id) {
-    return node(view, id).managerStatus() != null;
+    return NodeRole.MANAGER.is(node(view, id).spec().role());
   }
 
   private static Node node(SwarmView view, NodeId id) {

@@ -5,6 +5,7 @@ import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Platform;
 import io.skep.state.SwarmView;
 import java.util.Collection;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  * <p>A worker's image is never sent to a node that has not got the same one, since a worker must
  * not be able to choose what the other nodes run.
  *
- * @param eligible the nodes on which the service may run
+ * @param eligible the nodes on which the service may run, and that are not drained
  */
 record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligible) {
   /** An image, and a node that has it. */
@@ -35,7 +36,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
 
   Stream<NodeId> managers() {
     return view.nodes().entrySet().stream()
-        .filter(each -> each.getValue().value().managerStatus() != null)
+        .filter(each -> NodeRole.MANAGER.is(each.getValue().value().spec().role()))
         .map(Map.Entry::getKey);
   }
 
@@ -62,6 +63,29 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
     return on(eligible.stream()).anyMatch(other -> !other.image().id().equals(build.image().id()));
   }
 
+  /**
+   * Whether the build is for its own node, and a node of another platform has one of its own too.
+   */
+  boolean hasOtherPlatform(Build build) {
+    return suits(build)
+        && on(eligible.stream())
+            .anyMatch(
+                other ->
+                    !other.image().platform().equals(build.image().platform()) && suits(other));
+  }
+
+  private boolean suits(Build build) {
+    return platforms(Stream.of(build.node())).stream()
+        .anyMatch(build.image().platform().asConstraint()::suits);
+  }
+
+  private List<Platform> platforms(Stream<NodeId> nodes) {
+    return nodes
+        .flatMap(node -> Stream.ofNullable(view.node(node).orElseThrow().value().description()))
+        .flatMap(description -> Stream.ofNullable(description.platform()))
+        .toList();
+  }
+
   /** Whether another manager has an image of this name that was never deployed. */
   boolean hasRival(Build build) {
     return on(managers())
@@ -79,6 +103,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
     return !lacking(eligible).isEmpty()
         && on(eligible.stream()).findAny().isEmpty()
         && eligible.stream()
+            .filter(node -> !facts.found().containsKey(node))
             .allMatch(
                 node ->
                     view.node(node)
@@ -116,11 +141,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
 
   /** Returns the platforms of the eligible nodes if the build suits none of them; else nothing. */
   List<String> misfits(Build build) {
-    List<Platform> all =
-        eligible.stream()
-            .flatMap(node -> Stream.ofNullable(view.node(node).orElseThrow().value().description()))
-            .flatMap(description -> Stream.ofNullable(description.platform()))
-            .toList();
+    List<Platform> all = platforms(eligible.stream());
     return all.stream().anyMatch(build.image().platform().asConstraint()::suits)
         ? List.of()
         : all.stream().map(Platform::words).distinct().sorted().toList();

@@ -59,7 +59,7 @@ public record StackImages(
 
   /** Returns how far these rights go for a service. */
   public static Reach reach(SwarmView view, StackService service, Rights rights) {
-    ServiceSpec present = ImageChoice.present(view, service).map(Service::spec).orElse(null);
+    ServiceSpec present = ServiceImage.present(view, service).map(Service::spec).orElse(null);
     Verb verb = present == null ? Verb.CREATE : Verb.UPDATE;
     if (!Stream.concat(Stream.of(service.spec()), Stream.ofNullable(present))
         .allMatch(
@@ -79,47 +79,47 @@ public record StackImages(
     return new StackImages(view, stack, options, hints, reach, more);
   }
 
-  private Stream<ImageChoice> choices() {
+  private Stream<ServiceImage> images() {
     return stack.services().stream()
-        .map(service -> new ImageChoice(this, service))
-        .filter(ImageChoice::isOpen);
+        .map(service -> new ServiceImage(this, service))
+        .filter(ServiceImage::isOpen);
   }
 
   /** Returns the names that nodes must be asked for first. */
   public List<String> names() {
-    return choices().flatMap(ImageChoice::names).distinct().sorted().toList();
+    return images().flatMap(ServiceImage::names).distinct().sorted().toList();
   }
 
   /** Returns the nodes to ask for these. */
   public List<NodeId> nodes() {
-    return choices().flatMap(ImageChoice::nodes).distinct().sorted().toList();
+    return images().flatMap(ServiceImage::nodes).distinct().sorted().toList();
   }
 
   /** Returns what registries must be asked once the nodes have answered. */
   public List<Lookup> lookups() {
-    return choices().flatMap(choice -> choice.lookup().stream()).toList();
+    return images().flatMap(image -> image.lookup().stream()).toList();
   }
 
   /** Returns the options with the images that are pinned by their IDs. */
   public StackOptions pinned() {
     Map<String, StackOptions.Pin> pins = new TreeMap<>();
-    choices()
+    images()
         .forEach(
-            choice ->
-                choice
+            image ->
+                new ImageChoice(image)
                     .decide(new Remarks(), true)
-                    .ifPresent(pin -> pins.put(choice.service(), pin)));
+                    .ifPresent(pin -> pins.put(image.service(), pin)));
     return options.withPins(pins);
   }
 
   /** Adds the refusals and warnings to the draft that was made with {@link #pinned}. */
   public Draft completed(Draft draft) {
     Remarks remarks = new Remarks();
-    for (ImageChoice choice : choices().toList()) {
+    for (ServiceImage image : images().toList()) {
       draft
           .changes()
-          .service(choice.service())
-          .ifPresent(step -> choice.decide(remarks, step.changes()));
+          .service(image.service())
+          .ifPresent(step -> new ImageChoice(image).decide(remarks, step.changes()));
     }
     return remarks.addTo(draft, draft.changes());
   }

@@ -1,0 +1,259 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.inventory.Inventories;
+import io.skep.model.spec.ImageTracking;
+import io.skep.model.spec.PullPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.stack.StackService;
+import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
+import io.skep.orchestrator.deploy.draft.StackImages.Reach;
+import io.skep.orchestrator.deploy.draft.StackOptions.Pin;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What is known of one service's image, and what must be asked, for an {@link ImageChoice}. */
+final class ServiceImage {
+  private static final int MOST_ASKED = 4;
+
+  final StackImages stack;
+  final ServiceSpec declared;
+  final @Nullable Service present;
+  final String written;
+  final String name;
+  final Reach reach;
+  final PullPolicy policy;
+  final NodeFacts nodes;
+  final List<Task> tasks;
+  private @Nullable LocalBuilds builds;
+
+  ServiceImage(StackImages stack, StackService service) {
+    SwarmView view = stack.view();
+    this.stack = stack;
+    this.declared = service.spec();
+    this.present = present(view, service).orElse(null);
+    this.written = DeclaredSpec.image(declared);
+    this.name = ImageName.familiar(written);
+    this.reach = stack.reach().apply(service);
+    this.policy =
+        stack.options().keptImages().policy(declared, present == null ? null : present.spec());
+    this.nodes = new NodeFacts(view, Inventories.NONE);
+    this.tasks =
+        view.serviceNamed(service.name()).stream()
+            .flatMap(id -> view.tasksOf(id).stream())
+            .map(id -> view.task(id).orElseThrow().value())
+            .filter(Task::isRunnable)
+            .toList();
+  }
+
+  static Optional<Service> present(SwarmView view, StackService service) {
+    return view.serviceNamed(service.name()).flatMap(view::service).map(Versioned::value);
+  }
+
+  String service() {
+    return String.valueOf(declared.name());
+  }
+
+  LocalBuilds builds() {
+    if (builds == null) {
+      builds =
+          new LocalBuilds(
+              stack.view(),
+              stack.facts(),
+              name,
+              nodes.eligible(declared).stream()
+                  .filter(id -> !nodes.node(id).isDrained())
+                  .collect(Collectors.toCollection(TreeSet::new)));
+    }
+    return builds;
+  }
+
+  Optional<Build> local() {
+    return builds()
+        .chosen(isBuilt() ? stack.hints().builder() : "")
+        .filter(_ -> PinnedImage.isName(name) && mayPin())
+        .filter(_ -> isBuilt() || declared.label(ImageTracking.LABEL).isEmpty());
+  }
+
+  boolean isBuilt() {
+    return stack.hints().built().contains(written);
+  }
+
+  boolean hasName() {
+    return present != null && DeclaredSpec.isNamed(present.spec(), name);
+  }
+
+  /** Returns the pin that the service has for this name. */
+  Optional<Pin> pin() {
+    return Optional.ofNullable(present)
+        .filter(_ -> hasName())
+        .map(Service::spec)
+        .flatMap(
+            spec ->
+                PinnedImage.of(spec.image())
+                    .map(
+                        it ->
+                            new Pin(
+                                it,
+                                Objects.requireNonNullElse(
+                                    DeclaredSpec.placement(spec).platforms(), List.of()))));
+  }
+
+  boolean hasDigest() {
+    return present != null && hasName() && pin().isEmpty() && present.spec().image().contains("@");
+  }
+
+  boolean keeps() {
+    return stack.options().keptImages().keeps(policy);
+  }
+
+  boolean updates() {
+    return stack.options().keptImages().updates();
+  }
+
+  /** A service that was built stays so, also if somebody has put its name into a registry. */
+  boolean shunsRegistry() {
+    return isBuilt()
+        || policy == PullPolicy.NEVER
+        || (pin().isPresent()
+            && !updates()
+            && (keeps() || stack.hints().buildable().contains(written)));
+  }
+
+  String login() {
+    return stack.options().registryAuth().getOrDefault(written, "");
+  }
+
+  Optional<RegistryVerdict> heardByClient() {
+    return stack.options().images().containsKey(written)
+        ? Optional.of(RegistryVerdict.HAS_IT)
+        : Optional.ofNullable(stack.hints().refusals().get(written)).map(RegistryVerdict::of);
+  }
+
+  RegistryVerdict registry() {
+    return RegistryVerdict.best(stack.facts().registries().getOrDefault(service(), List.of()))
+        .or(this::heardByClient)
+        .orElse(RegistryVerdict.UNKNOWN);
+  }
+
+  /** Whether there is anything to decide. */
+  boolean isOpen() {
+    if (reach == Reach.NOTHING
+        || !name.matches("\\w[\\w./:@-]*")
+        || name.contains("/..")
+        || PinnedImage.of(name).isPresent()) {
+      return false;
+    }
+    boolean stays =
+        hasName() && (stack.options().keepDigests() || (hasDigest() && heardByClient().isEmpty()));
+    return isBuilt()
+        || (stack.hints().resolves()
+            && !stays
+            && (shunsRegistry() || !stack.options().images().containsKey(written)));
+  }
+
+  Stream<String> names() {
+    return Stream.concat(Stream.of(name), pin().stream().map(it -> it.image().tag()));
+  }
+
+  Stream<NodeId> nodes() {
+    return Stream.concat(builds().managers(), builds().eligible().stream());
+  }
+
+  /** Nodes may get further than the client: with the stored login, their own, or a mirror. */
+  Optional<StackImages.Lookup> lookup() {
+    boolean isDue =
+        heardByClient()
+            .map(
+                heard ->
+                    switch (heard.kind()) {
+                      case LOGIN -> true;
+                      case UNREACHABLE, UNKNOWN ->
+                          !hasName() && local().isEmpty() && !tasks.isEmpty();
+                      case HAS_IT, MISSING -> false;
+                    })
+            .orElse(true);
+    if (!isDue || shunsRegistry() || name.matches("(sha256:)?[0-9a-f]{64}")) {
+      return Optional.empty();
+    }
+    List<NodeId> askers =
+        Stream.of(tasksNodes().stream(), builds().eligible().stream(), builds().managers().sorted())
+            .flatMap(some -> some)
+            .filter(stack.facts().found()::containsKey)
+            .distinct()
+            .limit(MOST_ASKED)
+            .toList();
+    boolean isSameRegistry =
+        present != null
+            && ImageName.registry(present.spec().image()).equals(ImageName.registry(name));
+    return Optional.of(
+        new StackImages.Lookup(
+            service(),
+            name,
+            askers,
+            login(),
+            present != null && isSameRegistry ? present.registryAuth() : null));
+  }
+
+  List<NodeId> tasksNodes() {
+    return tasks.stream()
+        .filter(Task::isRunning)
+        .flatMap(task -> Stream.ofNullable(task.nodeId()))
+        .sorted()
+        .toList();
+  }
+
+  boolean mayPin() {
+    return reach == Reach.PIN && stack.view().allows(Feature.IMAGE_SENDING);
+  }
+
+  /**
+   * Whether an unpinned service stays so. Pinning what its tasks run would only restart them, and
+   * what a manager has pulled or had for long is no new release. Nodes of another platform keep
+   * their own images, and so does the host of a service with data.
+   */
+  boolean staysByName(Build build) {
+    if (pin().isPresent()) {
+      return false;
+    }
+    if (builds().hasOtherPlatform(build)) {
+      return true;
+    }
+    if (present == null || !hasName()) {
+      return keeps()
+          && ((present == null && policy == PullPolicy.TAKEN_OVER)
+              || (build.image().pulled() && builds().disagree(build)));
+    }
+    boolean isRebuild =
+        !build.image().pulled()
+            && tasks.stream()
+                .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().chosen());
+    boolean isWell = !tasks.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !grows();
+    return (runs(build) && !grows())
+        || (!updates()
+            && !isRebuild
+            && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
+  }
+
+  boolean runs(Build build) {
+    return !tasks.isEmpty() && tasks.stream().allMatch(task -> builds().isRunBy(task, build));
+  }
+
+  /** Further tasks may land on nodes without the image. */
+  private boolean grows() {
+    return present != null
+        && declared.replicas().orElse(0L) > Math.max(1, present.spec().replicas().orElse(0L));
+  }
+}

@@ -1,0 +1,59 @@
+package io.skep.orchestrator.image;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.ImageStep;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.DeploymentId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.image.ImageDelivery.Copies;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Says which nodes each {@link ImageNeed} concerns. */
+public final class ImageDeliveries {
+  private ImageDeliveries() {}
+
+  /** Begins the delivery that meets a need. This may take a while. */
+  public static ImageDelivery of(ImageNeed need, SwarmView view, Instant now, Effort effort) {
+    PinnedImage image = need.image();
+    return switch (need) {
+      case ImageNeed.OfTasks tasks ->
+          new ImageDelivery(image, List.of(tasks.node()), Copies.ONE, List.of());
+      case ImageNeed.OfUpdate update ->
+          new ImageDelivery(
+              image,
+              update.in(view).map(wait -> wait.nodes(now, effort)).orElse(List.of()),
+              Copies.ONE,
+              List.of());
+      case ImageNeed.OfRelease release ->
+          new ImageDelivery(
+              image,
+              List.of(),
+              Copies.TWO_IF_POSSIBLE,
+              placements(view.service(release.id()).stream().map(it -> it.value().spec())));
+      case ImageNeed.OfDeployment(DeploymentId id, ImageStep step) -> {
+        Deployment deployment = view.shared().deployments().get(id).orElseThrow();
+        yield new ImageDelivery(
+            image,
+            step.nodes(),
+            deployment.spec().allowPending() ? Copies.TWO_IF_POSSIBLE : Copies.TWO,
+            placements(
+                deployment.changes().services().stream()
+                    .flatMap(ServiceStep::specs)
+                    .filter(spec -> spec.image().equals(image.reference()))));
+      }
+    };
+  }
+
+  private static List<Placement> placements(Stream<ServiceSpec> specs) {
+    return specs
+        .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
+        .flatMap(task -> Stream.ofNullable(task.placement()))
+        .toList();
+  }
+}
