@@ -50,7 +50,7 @@ final class UpgradingPageTest {
       case APPROVAL_ENDS -> "approvals.md";
       case REQUEST_RECORDS -> "recorded.md";
       case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES -> "deploy.md";
-      case IMAGE_SENDING -> "deploy.md";
+      case IMAGE_SENDING -> "deploy.md#images-without-a-registry";
       case ONE_OFF_TASKS -> "run.md";
       case CANARIES -> "canaries.md";
       case DEVICES -> "devices.md#rights";

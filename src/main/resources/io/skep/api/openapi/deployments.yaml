@@ -262,6 +262,26 @@ components:
         failedService: { type: string }
         services: { type: array, items: { $ref: "#/components/schemas/DeployedService" } }
         problems: { type: array, items: { type: string }, description: what it has given up on }
+        images:
+          type: array
+          description: those that are pinned by their IDs, and are sent before any service changes
+          items:
+            type: object
+            required: [name, state, transfers]
+            properties:
+              name: { type: string }
+              state: { type: string, enum: [sending, done] }
+              transfers:
+                type: array
+                description: those that are under way
+                items:
+                  type: object
+                  required: [from, to, done, total]
+                  properties:
+                    from: { type: string, description: the name of the sender }
+                    to: { type: string, description: the name of the receiver }
+                    done: { type: integer, format: int64, description: bytes }
+                    total: { type: integer, format: int64, description: "bytes; 0 while not known" }
         keptVolumes:
           type: array
           items: { type: string }
