@@ -18,7 +18,7 @@ In this checkout (see CONTRIBUTING.md):
                 Try the example stack, the packages, the tutorial or an upgrade.
   try-host      Try the package on an emulated Debian 13 with its own kernel.
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
-  bench-gossip, bench-history, bench-journal, bench-limits,
+  bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
   bench-many-services, bench-migration, bench-network, bench-port-ranges,
   bench-proof, bench-revisions, bench-scale
                 Run a benchmark; see docs/benchmarks.md.
@@ -35,6 +35,7 @@ program_of() {
     bench-failover) echo io.skep.multijvm.FailoverBench ;;
     bench-gossip) echo io.skep.membership.GossipBench ;;
     bench-history) echo io.skep.bench.HistoryBench ;;
+    bench-images) echo io.skep.multijvm.ImageBench ;;
     bench-journal) echo io.skep.journal.bench.JournalBenchmark ;;
     bench-migration) echo io.skep.multijvm.stacks.MigrationBench ;;
     bench-limits) echo io.skep.bench.LimitsBench ;;
