@@ -2,8 +2,10 @@ package io.skep.simulation;
 
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
+import io.skep.model.image.PinnedImage;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The behavior of the images in simulated services. */
 final class Images {
@@ -24,6 +26,15 @@ final class Images {
   static final List<String> GOOD_DIGESTS = List.of("sha256:a1", "sha256:a2", "sha256:a3");
   static final List<String> BAD_DIGESTS = List.of("sha256:b1", "sha256:b2");
 
+  /** Builds of one name that no registry has. */
+  static final List<PinnedImage> BUILDS =
+      Stream.of("a", "b", "c")
+          .map(digit -> new PinnedImage("shop:latest", "sha256:" + digit.repeat(64)))
+          .toList();
+
+  /** A digest that the API accepts. */
+  static final String DIGEST = "sha256:" + "d".repeat(64);
+
   private Images() {}
 
   static InMemoryEngine all(InMemoryEngine engine) {
@@ -32,6 +43,9 @@ final class Images {
       engine.withImage(TRACKED_SERVICE + "@" + digest, Program.forever());
       engine.withImage(TRACKED_JOB + "@" + digest, report);
     }
+    BUILDS.forEach(build -> engine.withImage(build.reference(), Program.forever()));
+    engine.withImage("shop:latest", Program.forever());
+    engine.withImage(TRACKED_SERVICE + "@" + DIGEST, Program.forever());
     for (String digest : BAD_DIGESTS) {
       TRACKED.forEach(
           tag -> engine.withImage(tag + "@" + digest, Program.ends(Duration.ofSeconds(1), 1)));

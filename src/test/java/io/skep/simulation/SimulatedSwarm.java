@@ -149,7 +149,7 @@ final class SimulatedSwarm {
 
   /** Gives the present leader more to do, and each later one. */
   void equipLeaders(Consumer<SimulatedLeader> more) {
-    equipment = more;
+    equipment = equipment.andThen(more);
     more.accept(leader);
   }
 

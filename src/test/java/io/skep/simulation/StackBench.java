@@ -12,6 +12,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
 import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
@@ -35,11 +36,13 @@ import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
+import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
+import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.orchestrator.oneoff.Leases;
@@ -54,8 +57,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated swarm of three nodes to which stacks are deployed, under the {@link StackLaws}. */
 final class StackBench {
@@ -76,6 +81,10 @@ final class StackBench {
   String networks = "";
   final SimulatedSwarm swarm;
   final Map<String, StackOptions.Resolved> resolved = new HashMap<>();
+
+  /** Gives a draft what is known of its images; null if nothing is. */
+  @Nullable Function<StackSpec, StackImages> images;
+
   private final StackLaws laws = new StackLaws();
   private final Map<DeploymentId, StackChanges> started = new HashMap<>();
 
@@ -153,6 +162,10 @@ final class StackBench {
                 services.indent(4));
     try {
       StackSpec stack = ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec();
+      if (images != null) {
+        StackImages known = images.apply(stack);
+        return known.completed(StackDraft.of(swarm.view(), spec, stack, known.pinned(), tools()));
+      }
       return StackDraft.of(
           swarm.view(),
           spec,
@@ -202,7 +215,9 @@ final class StackBench {
   DeploymentId start(Draft draft) {
     assertThat(draft.problems()).isEmpty();
     DeploymentId id = new DeploymentId(swarm.newId());
-    assertThat(swarm.users().deployment(id, new StartDeployment(draft.started()), swarm.user()))
+    DeploymentStarted start =
+        images == null ? draft.started() : ImageSteps.addTo(draft.started(), forecast(draft));
+    assertThat(swarm.users().deployment(id, new StartDeployment(start), swarm.user()))
         .isCompletedWithValue(new CommandResult.Done(true));
     started.put(id, draft.changes());
     return id;

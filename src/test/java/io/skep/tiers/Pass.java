@@ -18,6 +18,7 @@ enum Pass {
       Set.of(
           "agent.docker.ContainerOptionsTest",
           "agent.docker.EndingsTest",
+          "agent.image.ImageCarrierTest",
           "agent.move.EngineVolumeMovesTest",
           "e2e.EngineRestartTest",
           "e2e.ImageCleanupTest",

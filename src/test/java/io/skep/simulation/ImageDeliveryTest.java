@@ -1,0 +1,209 @@
+package io.skep.simulation;
+
+import static io.skep.simulation.BuildBench.ONE;
+import static io.skep.simulation.BuildBench.THREE;
+import static io.skep.simulation.BuildBench.TWO;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.task.Task;
+import io.skep.model.DeploymentId;
+import io.skep.model.NodeId;
+import io.skep.model.image.PinnedImage;
+import io.skep.orchestrator.image.ImageDelivery;
+import io.skep.testdata.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Images that no registry has reach the nodes that need them, and old tasks wait for that. */
+final class ImageDeliveryTest {
+  private static final String WEB = "web: {image: shop, deploy: {replicas: %d}}";
+
+  private BuildBench bench = new BuildBench(Seeds.generator(1));
+
+  private DeploymentId release(PinnedImage image, int replicas) {
+    bench.build("m1", image);
+    return bench.stacks.start(bench.stacks.draft(WEB.formatted(replicas)));
+  }
+
+  private void deploy(PinnedImage image, int replicas) {
+    assertThat(bench.stacks.end(release(image, replicas)).failure()).isNull();
+  }
+
+  private Set<NodeId> nodes(String... hosts) {
+    return Stream.of(hosts).map(bench.stacks::node).collect(Collectors.toSet());
+  }
+
+  private void run(int seconds) {
+    bench.swarm.run(Duration.ofSeconds(seconds));
+  }
+
+  private void switchOff(NodeId id) {
+    bench.swarm.nodes().stream()
+        .filter(node -> node.id().equals(id))
+        .forEach(SimulatedNode::powerOff);
+  }
+
+  @Test
+  void onlyTheNodesOfItsTasksGetAnImage() {
+    deploy(ONE, 1);
+    assertThat(bench.images.holders(ONE))
+        .containsOnly(bench.stacks.node("m1"), bench.running().getFirst().nodeId());
+    bench.stacks.edit("web", spec -> StackFile.scaled(spec, 3L));
+    run(10);
+    assertThat(bench.images.holders(ONE)).isEqualTo(nodes("m1", "n1", "n2", "n3"));
+  }
+
+  @Test
+  void aSingleReplicaOnTheBuilderHasASecondCopyBeforeItStarts() {
+    bench.stacks.availability(bench.stacks.node("m1"), "active");
+    bench.build("m1", ONE);
+    DeploymentId id =
+        bench.stacks.start(
+            bench.stacks.draft(
+                "web: {image: shop, deploy: {placement: {constraints: [node.hostname==m1]}}}"));
+    bench.swarm.listen(
+        (_, after, _) ->
+            assertThat(after.services().isEmpty() || bench.images.holders(ONE).size() == 2)
+                .isTrue());
+    assertThat(bench.stacks.end(id).failure()).isNull();
+    assertThat(bench.images.holders(ONE)).isEqualTo(nodes("m1", "m2"));
+  }
+
+  @Test
+  void aLostCopyIsMadeAgain() {
+    deploy(ONE, 1);
+    NodeId builder = bench.stacks.node("m1");
+    switchOff(builder);
+    run(120);
+    assertThat(bench.images.holders(ONE)).filteredOn(node -> !node.equals(builder)).hasSize(2);
+  }
+
+  @Test
+  void aFullDiskFailsTheDeploymentBeforeAnyTaskStops() {
+    deploy(ONE, 3);
+    List<Task> before = bench.running();
+    bench.images.fullDisks.addAll(nodes("n2"));
+    Deployment failed = bench.stacks.end(release(TWO, 3));
+    assertThat(failed.state()).isEqualTo(DeploymentState.ROLLED_BACK);
+    assertThat(Objects.requireNonNull(failed.failure()).reason())
+        .isEqualTo("the image " + TWO.tag() + " cannot be sent to n2 (no space left)");
+    assertThat(bench.running()).isEqualTo(before);
+  }
+
+  @Test
+  void anotherSenderIsTried() {
+    bench.images.sickSenders.addAll(nodes("m1"));
+    bench.images.holders(ONE).addAll(nodes("n3"));
+    deploy(ONE, 3);
+    assertThat(bench.images.sent)
+        .extracting(ImageDelivery.Way::from)
+        .containsOnly(bench.stacks.node("n3"));
+  }
+
+  @Test
+  void withoutRoomForASecondCopyOnlyAllowPendingDeploys() {
+    bench.images.fullDisks.addAll(nodes("m2", "n1", "n2", "n3"));
+    assertThat(Objects.requireNonNull(bench.stacks.end(release(ONE, 0)).failure()).reason())
+        .startsWith("no second copy can be kept")
+        .contains("no space left", "--allow-pending");
+    DeploymentId lenient =
+        bench.stacks.start(
+            bench.stacks.draft(StackBench.USUAL.allowingPending(), "one", WEB.formatted(0)));
+    assertThat(bench.stacks.end(lenient).failure()).isNull();
+  }
+
+  @Test
+  void anUpdateToAnImageThatNoNodeHasPausesAndStopsNothing() {
+    deploy(ONE, 3);
+    List<Task> before = bench.running();
+    bench.stacks.edit("web", spec -> spec.withImage(TWO.reference()));
+    run(30);
+    assertThat(
+            bench
+                .stacks
+                .service("web")
+                .hasMessage(
+                    "update paused due to a missing image: no node has the image " + TWO.tag()))
+        .isTrue();
+    assertThat(bench.running()).isEqualTo(before);
+  }
+
+  @Test
+  void suchAnUpdateIsRolledBackIfItsServiceSaysSo() {
+    bench.build("m1", ONE);
+    bench.stacks.deploy("web: {image: shop, deploy: {update_config: {failure_action: rollback}}}");
+    List<Task> before = bench.running();
+    bench.stacks.edit("web", spec -> spec.withImage(TWO.reference()));
+    run(30);
+    assertThat(bench.image()).isEqualTo(ONE.reference());
+    assertThat(bench.running()).isEqualTo(before);
+  }
+
+  @Test
+  void anUndoReturnsToTheOldBuildUnlessItIsGone() {
+    deploy(ONE, 2);
+    DeploymentId second = release(TWO, 2);
+    bench.stacks.end(second);
+    List<Task> before = bench.running();
+    Set<NodeId> had = Set.copyOf(bench.images.holders(ONE));
+    bench.images.holders(ONE).clear();
+    assertThat(
+            Objects.requireNonNull(
+                    bench.stacks.end(bench.stacks.start(bench.stacks.undo(second))).failure())
+                .reason())
+        .startsWith("no node has the image " + ONE.tag());
+    assertThat(bench.running()).isEqualTo(before);
+    bench.images.holders(ONE).add(had.iterator().next());
+    bench.stacks.deploy(bench.stacks.undo(second));
+    assertThat(bench.image()).isEqualTo(ONE.reference());
+  }
+
+  /** Leaders die, transfers break and disks are full. */
+  @Test
+  void aTaskStopsOnlyForAnImageThatHasArrived() {
+    Seeds.check(
+        8,
+        random -> {
+          bench = new BuildBench(random);
+          Chance chance = bench.swarm.chance();
+          int replicas = 1 + chance.below(3);
+          deploy(ONE, replicas);
+          bench.images.breaks = chance.any(0.0, 0.3);
+          for (PinnedImage next : List.of(TWO, THREE)) {
+            bench.images.fullDisks.clear();
+            if (chance.below(3) == 0) {
+              bench.images.fullDisks.addAll(nodes(chance.any("n1", "n2", "n3")));
+            }
+            List<Task> before = bench.running();
+            DeploymentId id = release(next, replicas);
+            AtomicInteger deaths = new AtomicInteger();
+            Deployment end =
+                bench.stacks.end(
+                    id,
+                    () -> {
+                      if (chance.below(4) == 0 && deaths.incrementAndGet() <= 3) {
+                        bench.swarm.killLeader();
+                      }
+                      if (!bench.running().equals(before)) {
+                        assertThat(bench.images.holders(next)).hasSizeGreaterThan(replicas);
+                      }
+                    });
+            if (end.failure() == null) {
+              assertThat(bench.images.holders(next))
+                  .containsAll(bench.running().stream().map(Task::nodeId).toList());
+              assertThat(bench.image()).isEqualTo(next.reference());
+            } else {
+              assertThat(bench.running()).isEqualTo(before);
+            }
+          }
+        });
+  }
+}
