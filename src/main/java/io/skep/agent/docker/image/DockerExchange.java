@@ -253,7 +253,7 @@ public final class DockerExchange implements ImageExchange {
 
   @Override
   public Load load(PinnedImage image, byte[] config, List<Layer> offered) throws IOException {
-    return new LoadPlan(this, engine, image, config, offered).begin();
+    return new IncomingImage(this, engine, image, config, offered).begin();
   }
 
   /** Returns as much of an image's inspection as tells its layers; empty if it is gone. */

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Decides whether an engine can take an image, and which of its layers it needs. */
-final class LoadPlan {
+final class IncomingImage {
   /** Of how many images the layers are compared with those of a new one. */
   private static final int MOST_COMPARED = 40;
 
@@ -31,7 +31,7 @@ final class LoadPlan {
   private final List<Layer> layers;
   private final List<String> plain;
 
-  LoadPlan(
+  IncomingImage(
       DockerExchange images,
       ImageRoutes engine,
       PinnedImage image,
