@@ -79,7 +79,7 @@ public final class NodeTransfers implements AutoCloseable {
   public synchronized AgentAnswer cancel(AgentQuestion.CancelTransfer order) {
     TransferEnd end = ends.get(order.id());
     if (end != null) {
-      end.cancel("the leader has called it off");
+      end.cancel("it is no longer needed, or the other node has failed or is away");
     }
     return new AgentAnswer.Done();
   }
