@@ -233,7 +233,11 @@ final class TaskSteps {
               return work.needsPull(task);
             })
         .thenCompose(needed -> needed ? fetched(task) : IMAGE_IS_THERE)
-        .thenApply(trouble -> (TaskMessage) new Pulled(trouble))
+        .thenApply(
+            trouble -> {
+              trouble.ifPresent(answer -> work.pullFailed(task, answer));
+              return (TaskMessage) new Pulled(trouble);
+            })
         .copy();
   }
 

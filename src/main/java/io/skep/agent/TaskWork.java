@@ -11,6 +11,7 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
+import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
@@ -49,7 +50,9 @@ final class TaskWork {
   private final PayloadFiles files;
   private final TaskSockets sockets;
   private final VolumeContainers volumes;
-  private final Set<TaskId> withoutRegistry = ConcurrentHashMap.newKeySet();
+
+  /** Why a task has the image that was on the node, which may be older than the registry's. */
+  private final Map<TaskId, String> withoutRegistry = new ConcurrentHashMap<>();
 
   TaskWork(
       Engine engine,
@@ -79,17 +82,24 @@ final class TaskWork {
   boolean makesDoWithoutRegistry(AssignedTask task) {
     boolean here = engine.hasImage(image(task));
     if (here) {
-      withoutRegistry.add(task.id());
+      withoutRegistry.put(task.id(), "did not answer");
     }
     return here;
+  }
+
+  /** Takes note of a pull that has failed, in case the node has an image of that name. */
+  void pullFailed(AssignedTask task, String answer) {
+    if (PullFailure.ofAnswer(answer) == PullFailure.LOGIN_REFUSED) {
+      withoutRegistry.put(task.id(), "refused the login");
+    }
   }
 
   /** Remarks to append to the task's status message; empty if there are none. */
   private String remarks(AssignedTask task) {
     return UnsupportedFeatures.words(task, networks.trouble())
-        + (withoutRegistry.contains(task.id())
-            ? " (the registry did not answer: with the image that was on the node)"
-            : "");
+        + Optional.ofNullable(withoutRegistry.get(task.id()))
+            .map(why -> " (the registry " + why + ": with the image that was on the node)")
+            .orElse("");
   }
 
   /**

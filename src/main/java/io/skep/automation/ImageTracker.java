@@ -5,6 +5,7 @@ import io.skep.entity.service.Service;
 import io.skep.model.Decrypter;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.fault.SpecFault;
@@ -161,8 +162,11 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     Optional<String> fault = ImageTracking.fault(spec).map(SpecFault::message);
     Optional<String> tag = ImagePlan.tag(spec);
     if (fault.isPresent() || tag.isEmpty()) {
-      return watch.troubles.raise(
-          fault.orElse("image " + spec.image() + " has a digest but no tag to follow"));
+      String why =
+          PinnedImage.of(spec.image()).isPresent()
+              ? " is pinned by its ID, and has no registry to follow"
+              : " has a digest but no tag to follow";
+      return watch.troubles.raise(fault.orElse("image " + spec.image() + why));
     }
     try {
       watch.key = new Lookups.Key(tag.get(), credentials == null ? "" : secrets.open(credentials));

@@ -209,6 +209,12 @@ final class ImageTrackerTest {
     assertThat(bench.reports).singleElement().asString().contains("no tag to follow");
   }
 
+  @Test
+  void anImageThatIsPinnedByItsIdHasNoTagToFollow() {
+    String pinned = "app:1-skep-" + "a".repeat(12) + "@sha256:" + "a".repeat(64);
+    assertThat(ImagePlan.tag(spec("web", pinned, "1s"))).isEmpty();
+  }
+
   private void serve(int digit) {
     bench.outside = question -> new DigestAnswer.Found(digest(digit));
   }

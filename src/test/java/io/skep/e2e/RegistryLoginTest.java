@@ -145,6 +145,18 @@ final class RegistryLoginTest {
         assertThat(daemon.skep(LIMIT, "run", "bank", "--", "true").err())
             .contains("no basic auth credentials");
 
+        host.docker().ok("tag", "busybox", other);
+        daemon.docker().ok("service", "update", "-d", "--force", "--args", "sleep 999", "bank");
+        await()
+            .atMost(LIMIT)
+            .until(
+                () ->
+                    daemon
+                        .skep("api", "GET", "/tasks")
+                        .out()
+                        .contains(
+                            "started (the registry refused the login: with the image that was"));
+
         new Client(daemon, registry.loggedIn("first"))
             .docker(
                 "service",

@@ -8,6 +8,7 @@ import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Headers;
 import io.skep.api.http.message.RequestHead;
 import io.skep.automation.registry.RegistryEngine;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
 import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.login.NodeLogins;
@@ -94,6 +95,9 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
 
   @Override
   public Verdict of(String image, String login) {
+    if (PinnedImage.of(image).isPresent()) {
+      return Verdict.UNKNOWN; // It is in no registry.
+    }
     try {
       var _ = await(ask(image, login), CHECK);
       return Verdict.ACCEPTED;
