@@ -1,13 +1,17 @@
-"""Notes in PostgreSQL, the number of readers in Redis: GET / lists, POST / adds one."""
+"""Notes in PostgreSQL: GET / lists them, POST / adds one. Redis, if there is one, counts readers."""
 
 import os
 import socket
 
 import psycopg2
-import redis
 
-CACHE = redis.Redis(host="cache", socket_timeout=5)
+TITLE = "My notes"
 DATABASE = None
+CACHE = None
+if "CACHE" in os.environ:
+    import redis
+
+    CACHE = redis.Redis(host=os.environ["CACHE"], socket_timeout=5)
 
 
 def query(text, *values):
@@ -41,10 +45,11 @@ def application(request, start_response):
         lines = [str(query("insert into notes (text) values (%s) returning id", text)[0][0])]
     else:
         lines = [
-            f"release {os.environ.get('RELEASE')} on {socket.gethostname()}",
+            TITLE,
+            f"release {os.environ.get('RELEASE', 'latest')} on {socket.gethostname()}",
             f"client {request.get('HTTP_X_FORWARDED_FOR', request['REMOTE_ADDR'])}",
-            f"reader {CACHE.incr('readers')}",
         ]
+        lines += [f"reader {CACHE.incr('readers')}"] if CACHE else []
         lines += [text for (text,) in query("select text from notes order by id desc limit 10")]
     start_response("200 OK", [("Content-Type", "text/plain; charset=utf-8")])
     return ["\n".join(lines + [""]).encode()]

@@ -31,6 +31,7 @@ services:
 
   web:
     image: notes:${RELEASE:-1}
+    environment: {CACHE: cache}
     networks: [front, back]
     secrets: [db-password]
     healthcheck:

@@ -153,7 +153,7 @@ public final class ExampleStack implements Callable<Integer> {
         soon(() -> assertThat(fetch("", page(through, port))).contains("written"));
       }
     }
-    return fetch("", page(manager, 8080)).lines().skip(1).findFirst().orElse("");
+    return fetch("", page(manager, 8080)).lines().skip(2).findFirst().orElse("");
   }
 
   private String connectClients() {
@@ -244,7 +244,7 @@ public final class ExampleStack implements Callable<Integer> {
             "--image",
             "notes:2",
             "notes_web");
-    assertThat(fetch("", page(manager, 8081))).startsWith("release 2");
+    assertThat(fetch("", page(manager, 8081))).contains("release 2");
     return said;
   }
 
