@@ -90,6 +90,8 @@ install_for_tier() {
     if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = ci ]; then
       want sshd openssh-server
       want dnsmasq dnsmasq-base
+      want openssl openssl
+      want pebble pebble
       [ -x /usr/bin/docker-compose ] || missing="${missing:-} docker-compose"
       want cc gcc
       want git git

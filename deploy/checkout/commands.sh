@@ -156,6 +156,11 @@ run_program() {
         try-host*) want_virtual_machines ;;
         *--package* | try-*) want_fresh_machines ;;
       esac
+      if [ "$name" = try-tutorial ]; then
+        want ssh openssh-client
+        want openssl openssl
+        want pebble pebble
+      fi
       install_missing
       ;;
   esac

@@ -45,7 +45,6 @@ want_tests() {
   want setfacl acl
   want setcap libcap2-bin
   want docker-registry docker-registry
-  want pebble pebble # an ACME server
   # Tests with these are skipped without them. Ubuntu has Chromium only as a snap.
   if grep -qsx ID=debian /etc/os-release; then
     want chromedriver chromium-driver

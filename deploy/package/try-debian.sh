@@ -9,6 +9,6 @@ flock 9
 [ ! -d "$folder" ] || exit 0
 rm -rf --one-file-system "$folder.new"
 mmdebstrap --quiet --variant=apt --format=directory \
-  --include=systemd-sysv,dbus,docker.io,docker-compose,busybox,curl,man-db,iproute2,nftables,wireguard-tools,wireguard-go \
+  --include=systemd-sysv,dbus,docker.io,docker-compose,busybox,curl,man-db,iproute2,nftables,wireguard-tools,wireguard-go,openssh-server \
   bookworm "$folder.new"
 mv "$folder.new" "$folder"

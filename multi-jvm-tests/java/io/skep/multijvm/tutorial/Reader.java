@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 /** Follows the tutorial as its reader does, with the addresses of a {@link Lan}. */
 final class Reader {
   static final List<String> HOSTS = List.of("host1", "host2", "host3");
-  static final String INSTALLATION = "Install Skep";
   static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Pattern TOKEN = Pattern.compile("SWMTKN-\\S+");
