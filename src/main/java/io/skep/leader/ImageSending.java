@@ -62,7 +62,10 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
     if (pinned != null) {
       ImageDelivery delivery =
           new ImageDelivery(pinned, List.of(node), ImageDelivery.Copies.ONE, List.of());
-      return run(pinned, delivery, service.desiredIndex(), wanted).orElse("it was called off");
+      String error =
+          run(pinned, delivery, service.desiredIndex(), wanted).orElse("it was called off");
+      // A delivery passes over a node that is away.
+      return !error.isEmpty() || has(node, pinned) ? error : "it does not answer";
     }
     if (ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER)
             instanceof AgentAnswer.Images(var found)
@@ -83,6 +86,11 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
                 && !error.isEmpty()
             ? ": " + error
             : "");
+  }
+
+  private boolean has(NodeId node, PinnedImage image) {
+    return ask(node, new AgentQuestion.KeepImage(image, ""), ANSWER)
+        .equals(new AgentAnswer.Pulled(true));
   }
 
   AgentAnswer ask(NodeId node, AgentQuestion question, Duration limit) {
@@ -164,9 +172,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
       LockSupport.parkNanos(LOOK.toNanos());
     }
     try {
-      if (hasWaited
-          && ask(way.to(), new AgentQuestion.KeepImage(image, ""), ANSWER)
-              .equals(new AgentAnswer.Pulled(true))) {
+      if (hasWaited && has(way.to(), image)) {
         return new Transfers.Outcome(0, "", null);
       }
       Instant began = term.clock().instant();

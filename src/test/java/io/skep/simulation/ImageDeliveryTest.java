@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
 import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import io.skep.orchestrator.image.ImageDelivery;
+import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +100,34 @@ final class ImageDeliveryTest {
     assertThat(Objects.requireNonNull(failed.failure()).reason())
         .isEqualTo("the image " + TWO.tag() + " cannot be sent to n2 (no space left)");
     assertThat(bench.running()).isEqualTo(before);
+  }
+
+  /** Its daemon had died with the leadership, and the deployment failed for its sake. */
+  @Test
+  void aNodeThatIsAwayIsPassedOver() {
+    NodeId away = bench.stacks.node("n2");
+    var _ =
+        bench
+            .swarm
+            .users()
+            .node(
+                away,
+                new NodeCommand.SetNodeStatus(
+                    new NodeStatus(NodeState.UNKNOWN, NodeStatus.SILENT, null)),
+                bench.swarm.user());
+    SwarmView view = bench.swarm.view();
+    ImageDelivery delivery =
+        new ImageDelivery(ONE, nodes("n1", "n2"), ImageDelivery.Copies.TWO, List.of());
+    ImageDelivery.Step step;
+    while (!((step = delivery.next(view)) instanceof ImageDelivery.Step.End)) {
+      if (step instanceof ImageDelivery.Step.Ask(List<NodeId> asked)) {
+        asked.stream().filter(away::equals).forEach(node -> delivery.silent(node, "not connected"));
+        asked.stream()
+            .filter(node -> !node.equals(away))
+            .forEach(node -> delivery.answered(node, true));
+      }
+    }
+    assertThat(step).isEqualTo(new ImageDelivery.Step.End(""));
   }
 
   @Test

@@ -99,6 +99,9 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
       out.flush();
       stall.suspend(); // The receiver watches its own engine.
       in.readBoolean();
+      if (exported) {
+        doubtful = null;
+      }
     } catch (IOException e) {
       doubtful = image;
       throw e;

@@ -37,6 +37,11 @@ public final class ImageDelivery {
   /** With a pause before each question, that is enough for nodes to connect to a new leader. */
   private static final int MOST_SILENCES = 15;
 
+  /**
+   * The same for a node that is not ready. No task lands there, so it is passed over in the end.
+   */
+  private static final int MOST_ABSENCES = 4;
+
   /** A sender gets a second try for a receiver, as it then reads the image in another way. */
   private static final int FAULT = 3;
 
@@ -122,6 +127,11 @@ public final class ImageDelivery {
     failures.merge(way, passing ? 1 : FAULT, Integer::sum);
     errors.put(way.to(), error);
     isDisturbed |= passing;
+    if (passing) {
+      // Either node may be gone, which the next question finds out.
+      has.remove(way.from());
+      has.remove(way.to());
+    }
   }
 
   /** Returns what is to be done now. Nodes that are down neither give nor need anything. */
@@ -133,7 +143,10 @@ public final class ImageDelivery {
     List<NodeId> up = ranked(view);
     List<NodeId> holders = up.stream().filter(node -> has.getOrDefault(node, false)).toList();
     List<NodeId> open =
-        up.stream().filter(node -> targets.contains(node) && !holders.contains(node)).toList();
+        up.stream()
+            .filter(
+                node -> targets.contains(node) && !holders.contains(node) && !isAway(view, node))
+            .toList();
     List<NodeId> unknown = up.stream().filter(node -> !has.containsKey(node)).toList();
     List<NodeId> fresh = unknown.stream().filter(node -> !silences.containsKey(node)).toList();
     if (open.stream().anyMatch(fresh::contains)) {
@@ -184,6 +197,10 @@ public final class ImageDelivery {
             () ->
                 "no second copy can be kept: %s; --allow-pending deploys without one"
                     .formatted(undelivered(view, candidates.getFirst())));
+  }
+
+  private boolean isAway(SwarmView view, NodeId id) {
+    return !node(view, id).isReady() && silences.getOrDefault(id, 0) >= MOST_ABSENCES;
   }
 
   private static Step ask(Stream<NodeId> nodes) {
@@ -250,7 +267,7 @@ public final class ImageDelivery {
   /** A second copy needs a node that is well, and whose engine has the platform of the first. */
   private List<NodeId> spares(SwarmView view, List<NodeId> up, List<NodeId> holders) {
     return up.stream()
-        .filter(id -> !holders.contains(id))
+        .filter(id -> !holders.contains(id) && !isAway(view, id))
         .filter(id -> SickNodes.hindering(node(view, id), false).findAny().isEmpty())
         .filter(id -> platform(view, id).equals(platform(view, holders.getFirst())))
         .toList();
