@@ -150,27 +150,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public void pull(String image, @Nullable String registryAuth, Runnable answered) {
-    QueryString queryString = QueryString.of("fromImage", image);
-    if (!ImageName.isTagged(image)) {
-      queryString = queryString.and("tag", "latest");
-    }
-    Map<String, String> headers =
-        registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
-    try (Response response = api.stream(Method.POST, "/images/create", queryString, headers);
-        MappingIterator<JsonNode> progress = EngineApi.values(response)) {
-      while (progress.hasNextValue()) {
-        JsonNode step = progress.nextValue();
-        answered.run(); // the engine's first output comes after the image's manifest
-        if (step.hasNonNull("errorDetail") || step.hasNonNull("error")) {
-          String words =
-              step.at("/errorDetail/message")
-                  .asText(step.path("error").asText("the pull failed: " + step));
-          throw EngineException.refused(EngineApi.withCode(response.getStatusCode(), words));
-        }
-      }
-    } catch (IOException e) {
-      throw api.broken(e);
-    }
+    new RegistryImages(api).pull(image, registryAuth, answered);
   }
 
   @Override
@@ -230,17 +210,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Optional<String> askRegistry(String image, @Nullable String registryAuth) {
-    Map<String, String> headers =
-        registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
-    try {
-      api.stream(Method.GET, "/distribution/" + image + "/json", QueryString.NONE, headers).close();
-      return Optional.empty();
-    } catch (EngineException e) {
-      if (e.isTemporary()) {
-        throw e;
-      }
-      return Optional.of(e.words());
-    }
+    return new RegistryImages(api).ask(image, registryAuth);
   }
 
   @Override
@@ -255,23 +225,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public boolean hasImage(String image) {
-    Optional<PinnedImage> pinned = PinnedImage.of(image);
-    if (pinned.isPresent()) {
-      return exchange.isKept(pinned.get());
-    }
-    String digest = image.substring(image.indexOf('@') + 1);
-    return api.find("/images/" + image + "/json")
-        .filter(found -> !image.contains("@") || hasDigest(found, digest))
-        .isPresent();
-  }
-
-  private static boolean hasDigest(JsonNode image, String digest) {
-    for (JsonNode known : image.path("RepoDigests")) {
-      if (known.asText().endsWith("@" + digest)) {
-        return true;
-      }
-    }
-    return false;
+    return PinnedImage.of(image)
+        .map(exchange::isKept)
+        .orElseGet(() -> new RegistryImages(api).has(image));
   }
 
   @Override
