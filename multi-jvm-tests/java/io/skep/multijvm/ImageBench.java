@@ -169,12 +169,13 @@ public final class ImageBench {
   }
 
   /**
-   * Lasts from the request, with its plan, until the deployment says that the nodes have the image.
+   * Lasts from the start of the deployment until it says that the nodes have the image. The plan is
+   * left out, as a deployment from a registry has one too.
    */
   private double deploy() throws Exception {
     Api api = new Api(daemons.getFirst().uri(), LIMIT);
-    long began = System.nanoTime();
     String id = api.send("POST", "/skep/v1/stacks/shop/deploy", STACK).ok().path("id").asText();
+    long began = System.nanoTime();
     Callable<JsonNode> state = () -> api.get("/skep/v1/deployments/" + id).ok();
     await(state, it -> it.at("/images/0/state").asText().equals("done") || it.has("endedAt"));
     double took = since(began);
