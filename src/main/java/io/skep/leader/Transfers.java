@@ -118,12 +118,12 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
     return bytes;
   }
 
-  /** What is known of one of the nodes. */
+  /** What is known of one of the nodes. It is read only between two questions. */
   private final class End {
     private final NodeId node;
     private final AgentQuestion.Transfer order;
-    private volatile Transferred state = new Transferred(0, 0, 0, false, "", false);
-    private volatile int silent;
+    private Transferred state = new Transferred(0, 0, 0, false, "", false);
+    private int silent;
 
     End(NodeId node, AgentQuestion.Transfer order) {
       this.node = node;
@@ -142,7 +142,7 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
         silent = 0;
         return;
       }
-      silent = silent + 1;
+      silent++;
       if (silent >= SILENT) {
         String why =
             answer.orElse(null) instanceof AgentAnswer.Unable(String reason)

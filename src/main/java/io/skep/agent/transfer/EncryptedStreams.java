@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -30,7 +31,7 @@ final class EncryptedStreams {
   private final Socket socket;
   private final Reader reader;
   private final Writer writer;
-  private volatile long written;
+  private final AtomicLong written = new AtomicLong();
 
   /** Waits for the other end, for as long as the socket's timeout allows. */
   EncryptedStreams(Socket socket, byte[] key, boolean sends) throws IOException {
@@ -63,7 +64,7 @@ final class EncryptedStreams {
 
   /** Returns how many bytes of data have left. */
   long written() {
-    return written;
+    return written.get();
   }
 
   /** Shows the other end that this one lives, unless it is writing anyway. */
@@ -185,7 +186,7 @@ final class EncryptedStreams {
       ByteBuffer.wrap(record).putInt(data).put(mark);
       cipher.seal(record, Integer.BYTES, 1 + data);
       put(record, TEXT + data + AesGcm.TAG);
-      written = written + data;
+      written.addAndGet(data);
     }
   }
 
