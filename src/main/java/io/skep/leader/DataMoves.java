@@ -16,21 +16,19 @@ import java.util.function.Consumer;
  * is under way. Thread-safe.
  */
 final class DataMoves implements ViewListener {
-  private final Term term;
   private final ImageSending nodes;
   private final Consumer<Throwable> failed;
   private final Map<MoveId, Thread> served = new ConcurrentHashMap<>();
   private volatile boolean ended;
 
-  private DataMoves(Term term, ImageSending nodes, Consumer<Throwable> failed) {
-    this.term = term;
+  private DataMoves(ImageSending nodes, Consumer<Throwable> failed) {
     this.nodes = nodes;
     this.failed = failed;
   }
 
   /** Starts with the moves that are under way, and returns what ends the work. */
   static Runnable lead(Term term, ImageSending nodes, Consumer<Throwable> failed) {
-    DataMoves moves = new DataMoves(term, nodes, failed);
+    DataMoves moves = new DataMoves(nodes, failed);
     moves.changed(term.view().listen(moves), List.of());
     return () -> {
       moves.ended = true;

@@ -85,7 +85,7 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
     long sent = sender.state.sent();
     return both.stream()
         .filter(End::hasFailed)
-        .min(Comparator.comparing(end -> end.isAtFault() ? 0 : end.silent > 0 ? 1 : 2))
+        .min(Comparator.comparingInt(end -> end.isAtFault() ? 0 : end.silent > 0 ? 1 : 2))
         .map(end -> new Outcome(sent, end.words(), end.isAtFault() ? end.node : null))
         .orElse(new Outcome(sent, ended ? "" : unwanted, null));
   }

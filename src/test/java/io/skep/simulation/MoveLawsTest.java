@@ -3,7 +3,6 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.move.MoveEvent;
-import io.skep.entity.move.MovePhase;
 import io.skep.state.LoggedEvent;
 import io.skep.tiers.Divisible;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ final class MoveLawsTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   @Divisible(1)
   void allLawsHoldInRareSituations() {
-    assertThat(events(MANY)).contains("given up while stopping", "given up while switching");
+    assertThat(events(MANY)).contains("given up after copying", "given up after stopping");
   }
 
   /** Tells the stories, and returns the types of their events, and when moves were given up. */
@@ -75,7 +74,7 @@ final class MoveLawsTest {
         Object before = last.put(logged.persistenceId(), event);
         types.add(event.getClass().getSimpleName());
         if (event instanceof MoveEvent.MoveAbandoned && before instanceof MoveEvent.Step step) {
-          types.add("given up while " + MovePhase.values()[step.ends().ordinal() + 1].word());
+          types.add("given up after " + step.ends().word());
         }
       }
     }

@@ -47,7 +47,6 @@ final class SimulatedDisks {
     boolean closed;
   }
 
-  private final SimulatedSwarm swarm;
   private final Map<Place, Copy> volumes = new HashMap<>();
   private final Map<Place, Long> arrivals = new HashMap<>();
   private final Map<Place, Staging> staged = new HashMap<>();
@@ -59,7 +58,6 @@ final class SimulatedDisks {
   private final Set<NodeId> full = new HashSet<>();
 
   SimulatedDisks(SimulatedSwarm swarm) {
-    this.swarm = swarm;
     swarm.listen((_, after, event) -> happened(after, event));
   }
 
