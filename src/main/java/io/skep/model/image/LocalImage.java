@@ -28,7 +28,7 @@ public record LocalImage(String id, List<String> tags, List<String> digests, Str
   public boolean answersTo(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
     if (pinned.isPresent()) {
-      return tags.contains(pinned.get().tag());
+      return tags.contains(pinned.get().tag()) || id.equals(pinned.get().id());
     }
     int at = reference.indexOf('@');
     if (at >= 0) {

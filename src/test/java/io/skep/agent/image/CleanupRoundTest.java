@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.agent.engine.EngineException;
+import io.skep.model.image.LocalImage;
+import io.skep.model.image.PinnedImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +54,20 @@ final class CleanupRoundTest {
     node.afterAnswer = _ -> node.tag("v1", "mine:1");
     node.round();
     assertThat(node.stored).containsOnlyKeys("v1");
+  }
+
+  @Test
+  void aPinnedImageGoesUnlessItIsNeededOrHasATagOfItsUser() throws Exception {
+    for (String id : List.of("a", "b", "c")) {
+      String tag = new PinnedImage("shop:latest", "sha256:" + id.repeat(64)).tag();
+      node.stored.put(
+          id,
+          new LocalImage(
+              id, id.equals("c") ? List.of(tag, "shop:latest") : List.of(tag), List.of(), ""));
+    }
+    node.needed.add("b");
+    node.round();
+    assertThat(node.stored).containsOnlyKeys("b", "c");
   }
 
   @Test

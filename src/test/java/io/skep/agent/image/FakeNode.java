@@ -4,6 +4,7 @@ import io.skep.agent.engine.ImageStore;
 import io.skep.model.image.CleanupRule;
 import io.skep.model.image.DiskUse;
 import io.skep.model.image.LocalImage;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PulledImage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,6 +97,13 @@ final class FakeNode implements ImageStore, CleanupSwarm {
     return stored.values().stream()
         .filter(each -> each.id().equals(reference) || each.tags().contains(reference))
         .findFirst();
+  }
+
+  @Override
+  public List<LocalImage> pinned() {
+    return stored.values().stream()
+        .filter(each -> each.tags().stream().anyMatch(PinnedImage::isTag))
+        .toList();
   }
 
   @Override

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.docker.DockerEngine;
 import io.skep.agent.engine.ImageExchange;
+import io.skep.agent.engine.ImageStore;
 import io.skep.agent.transfer.Link;
+import io.skep.model.image.LocalImage;
 import io.skep.model.image.PinnedImage;
 import io.skep.protocol.ImageCargo;
 import io.skep.testbed.DockerCli;
@@ -168,7 +170,13 @@ final class ImageCarrierTest {
     assertThat(sent).isLessThan(LARGE / 10);
     assertThat(to.content(one)).isEqualTo(from.content(one)).isNotEqualTo(to.content(two));
 
-    to.host().docker().ok("rmi", one.tag(), two.tag());
+    ImageStore store = to.engine().images().orElseThrow();
+    List<LocalImage> received =
+        store.pinned().stream()
+            .filter(it -> it.answersTo(one.reference()) || it.answersTo(two.reference()))
+            .toList();
+    assertThat(received).hasSize(2).allMatch(LocalImage::isOnlyPinned);
+    received.forEach(store::remove);
     assertThat(transfer(from, to, one, one)).isEmpty();
     assertThat(sent).isGreaterThan(LARGE);
     assertThat(to.content(one)).isEqualTo(from.content(one));
