@@ -2,6 +2,7 @@ package io.skep.agent.copy;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Set;
 
 /** Decides whether every later change of an inode will show in its ctime. */
@@ -29,7 +30,8 @@ final class Stamps {
 
   /** Returns the stamp of an inode that is about to be read; for a regular file, the open one. */
   Entry.Stamp beforeReading(Inode inode, Status status) throws FileException {
-    Duration tick = status.changed().getNano() == 0 ? TICK_OF_WHOLE_SECONDS : TICK;
+    boolean isWhole = status.changed().truncatedTo(ChronoUnit.SECONDS).equals(status.changed());
+    Duration tick = isWhole ? TICK_OF_WHOLE_SECONDS : TICK;
     boolean showsChanges = status.changed().isBefore(clock.instant().minus(tick));
     if (showsChanges && status.isRegular() && status.size() > 0) {
       // The last pass does not wait for this disk, as its stamps are hardly ever needed.

@@ -13,9 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The volumes of the Docker Engine at an address. */
 record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DockerVolumes.class);
+
   @Override
   public Path folder() {
     if (!"unix".equals(address.getScheme())) {
@@ -60,8 +64,12 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
     try {
       api.delete("/volumes/" + name, QueryString.NONE);
     } catch (EngineException e) {
-      if (e.kind() != EngineException.Kind.CONFLICT && e.kind() != EngineException.Kind.NOT_FOUND) {
+      if (e.isTemporary()) {
         throw e;
+      }
+      if (e.kind() == EngineException.Kind.REFUSED) {
+        // Engine 20.10 removes no volume if a link leads out of its data root.
+        LOG.warn("the empty volume {} stays: {}", name, e.words());
       }
     }
   }

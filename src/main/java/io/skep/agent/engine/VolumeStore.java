@@ -23,7 +23,7 @@ public interface VolumeStore {
   /** Creates a local volume; does nothing if one has that name. */
   void create(String name, Map<String, String> options, Map<String, String> labels);
 
-  /** Removes a volume with its files; does nothing if a container refers to it, or it is gone. */
+  /** Removes an empty volume, unless a container refers to it or the engine refuses. */
   void removeIfUnused(String name);
 
   /** Returns the containers that mount each of these volumes, running or not. */

@@ -47,7 +47,7 @@ final class Departures {
   }
 
   void send(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
-    Memory memory = new Memory();
+    Memory memory = new Memory(); // A new one, which the timer of an earlier pass does not free.
     Memory earlier = resting.remove(cargo.move());
     if (earlier != null) {
       memory.senders.putAll(earlier.senders);
