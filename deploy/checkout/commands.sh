@@ -20,7 +20,7 @@ In this checkout (see CONTRIBUTING.md):
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
   bench-many-services, bench-migration, bench-network, bench-port-ranges,
-  bench-proof, bench-revisions, bench-scale
+  bench-proof, bench-revisions, bench-scale, bench-volumes
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -45,6 +45,7 @@ program_of() {
     bench-proof) echo io.skep.bench.ProofBench ;;
     bench-revisions) echo io.skep.bench.RevisionsBench ;;
     bench-scale) echo io.skep.bench.ScaleBench ;;
+    bench-volumes) echo io.skep.multijvm.VolumeMoveBench ;;
     chaos) echo io.skep.multijvm.Chaos ;;
     chaos-maintenance) echo io.skep.multijvm.Maintenance ;;
     chaos-networks) echo io.skep.multijvm.NetworkChaos ;;
@@ -147,6 +148,13 @@ run_program() {
   name=$1 program=$(program_of "$1")
   shift
   case $name in
+    bench-volumes)
+      want_tests
+      want rsync rsync
+      want ssh openssh-client
+      want sshd openssh-server
+      install_missing
+      ;;
     compare | try-host | try-tutorial)
       want_build
       want_engine
