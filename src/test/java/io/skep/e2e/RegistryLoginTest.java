@@ -91,6 +91,16 @@ final class RegistryLoginTest {
       registry.cleanHost();
       daemon.skep(LIMIT, "rollback", "shop_web", "--revision", "1").orThrow();
       awaitRunning(host, one);
+
+      // A failed deployment is taken back, but not the login that it has brought.
+      registry.changePassword("third");
+      String broken = service("web", two).replace("deploy:", "command: 'false', deploy:");
+      Client latest = new Client(daemon, registry.loggedIn("third"));
+      assertThat(latest.deploy(broken, "--with-registry-auth").exit()).isEqualTo(3);
+      registry.cleanHost();
+      Ran stale = late.deploy(service("web", three), "--with-registry-auth");
+      assertThat(stale.orThrow() + stale.err()).contains("stored login");
+      assertThat(image(daemon, "shop_web")).startsWith(three);
     }
   }
 

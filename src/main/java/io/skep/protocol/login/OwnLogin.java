@@ -89,7 +89,13 @@ final class OwnLogin {
             .findFirst()
             .orElse(null);
     if (directory == null) {
-      return new Answer("", "the daemon sees no config.json in " + places);
+      boolean isHidden =
+          environment.containsKey("INVOCATION_ID") && places.getLast().startsWith(home());
+      return new Answer(
+          "",
+          "the daemon sees no config.json in "
+              + places
+              + (isHidden ? ", as systemd hides home directories" : ""));
     }
     Path file = directory.resolve("config.json");
     try {
