@@ -27,7 +27,7 @@ final class Laptop implements AutoCloseable {
 
   private static final List<String> IMAGES = List.of("debian:12-slim", "postgres:15", "traefik:v3");
 
-  /** Takes the laptop's address, that of a node, and the domain. */
+  /** Needs the variables {@code own} and {@code node}, which are addresses, and {@code domain}. */
   private static final String SETUP =
       """
       mkdir bin
@@ -38,14 +38,14 @@ final class Laptop implements AutoCloseable {
         -o StrictHostKeyChecking=accept-new -o LogLevel=ERROR "\\$@"
       END
       chmod +x bin/ssh
-      printf '%%s\\n' 'resolve = %3$s:443:%2$s' 'resolve = %3$s:80:%2$s' 'noproxy = *' >.curlrc
+      printf '%s\\n' "resolve = $domain:443:$node" "resolve = $domain:80:$node" 'noproxy = *' >.curlrc
 
-      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -addext subjectAltName=IP:%1$s \\
+      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pebble -addext subjectAltName=IP:$own \\
         -keyout pebble.key -out pebble.crt
-      echo '{"pebble": {"listenAddress": "%1$s:14000", "managementListenAddress": "%1$s:15000",
+      echo '{"pebble": {"listenAddress": "'$own':14000", "managementListenAddress": "'$own':15000",
         "certificate": "pebble.crt", "privateKey": "pebble.key", "httpPort": 80, "tlsPort": 443}}' \\
         >pebble.json
-      setsid -f pebble-challtestsrv -defaultIPv4 %2$s -defaultIPv6 '' -dns01 127.0.0.1:8053 \\
+      setsid -f pebble-challtestsrv -defaultIPv4 $node -defaultIPv6 '' -dns01 127.0.0.1:8053 \\
         -management 127.0.0.1:8055 -http01 '' -https01 '' -tlsalpn01 '' >dns.log 2>&1 </dev/null
       PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 setsid -f \\
         pebble -config pebble.json -dnsserver 127.0.0.1:8053 >pebble.log 2>&1 </dev/null
@@ -64,9 +64,11 @@ final class Laptop implements AutoCloseable {
     host.stopEngine();
     home = Files.createDirectory(host.folder().resolve("home"));
     Ran.of(LIMIT, List.of("cp", "-r", "deploy/example", home.toString())).orThrow();
-    run("cd\n" + SETUP.formatted(host.address(), entrance, DOMAIN)).orThrow();
-    String root = "curl -fs --cacert ~/pebble.crt -o ~/root.crt https://%s:15000/roots/0";
-    await().atMost(LIMIT).until(() -> run(root.formatted(host.address())).exit() == 0);
+    run("cd; own=%s node=%s domain=%s\n".formatted(host.address(), entrance, DOMAIN) + SETUP)
+        .orThrow();
+    String root =
+        "curl -fs --cacert ~/pebble.crt -o ~/root.crt https://" + host.address() + ":15000/roots/0";
+    await().atMost(LIMIT).until(() -> run(root).exit() == 0);
   }
 
   /** Starts to make the stand-ins for Docker Hub's images, which takes minutes the first time. */
