@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a client wants to move: the data of one slot, or all of a node.
  *
- * @param slot such as {@code db.1}, or the name of a service with data in one slot; empty for all
+ * @param slot such as {@code db.1}, or a service whose slots all move together; empty for all
  * @param to the name of the new node; empty for any
  * @param drain null unless the node is to be drained afterwards
  */
@@ -79,10 +79,14 @@ record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
             .filter(group -> group.isNeeded(view))
             .toList();
     if (groups.isEmpty() && found.isPresent()) {
+      DisplayNames names = new DisplayNames(view);
       throw new ApiException(
           409,
-          "%s has no data on %s that it stays with; see the label %s"
-              .formatted(slot, new DisplayNames(view).node(node), DataPolicy.LABEL));
+          node(view).equals(node)
+              ? "%s needs none of its data: it mounts no volume that it has written to, or has %s=freely"
+                  .formatted(slot, DataPolicy.LABEL)
+              : "%s has its data on %s, not on %s"
+                  .formatted(slot, names.node(node(view)), names.node(node)));
     }
     return groups;
   }
@@ -92,14 +96,16 @@ record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
     boolean hasNumber = parts.matches();
     String service = ObjectLookup.service(view, hasNumber ? parts.group(1) : slot).value().name();
     Set<Long> slots = new TreeSet<>(view.shared().homes().of(service).keySet());
-    long number =
-        hasNumber
-            ? Long.parseLong(parts.group(2))
-            : slots.size() == 1 ? slots.iterator().next() : -1;
     if (slots.isEmpty()) {
       throw new ApiException(409, service + " has no data in local volumes, or has never run");
     }
-    if (!slots.contains(number)) {
+    long first = slots.iterator().next();
+    long number = hasNumber ? Long.parseLong(parts.group(2)) : first;
+    boolean areTogether =
+        DataGroup.nodeOf(view, service, first).stream()
+            .flatMap(node -> DataGroup.on(view, node).stream())
+            .anyMatch(group -> slots.stream().allMatch(each -> group.has(service, each)));
+    if (!slots.contains(number) || !(hasNumber || slots.size() == 1 || areTogether)) {
       throw new ApiException(
           400,
           "slot: %s (expected: one with data, such as %s)"

@@ -57,7 +57,9 @@ public final class DataCommands {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "SLOT", description = "such as db.1, or a service that has one slot")
+    @Parameters(
+        paramLabel = "SLOT",
+        description = "such as db.1, or a service if all its slots share the data")
     String slot = "";
 
     @Option(

@@ -48,13 +48,13 @@ final class MoveText {
     for (int i = 0; i <= move.path("part").asInt(); i++) {
       JsonNode part = parts.path(i);
       if (part.path("moved").asBoolean()) {
-        once("moved " + i, "", slots(part) + ": its data are on " + part.at("/to/name").asText());
+        once("moved " + i, "", brief(part) + ": its data are on " + part.at("/to/name").asText());
         for (JsonNode copy : part.path("oldCopies")) {
           String from = move.at("/from/name").asText();
           once(
               copy.asText(),
               "",
-              "%s: %s keeps the old copy as volume %s".formatted(slots(part), from, copy.asText()));
+              "%s: %s keeps the old copy as volume %s".formatted(brief(part), from, copy.asText()));
         }
       } else if (move.path("problem").asText().isEmpty()) {
         JsonNode progress = move.path("progress");
@@ -63,7 +63,7 @@ final class MoveText {
             STEPS * progress.path("bytes").asLong() / Math.max(1, progress.path("total").asLong());
         // Later copies count from 0 again, although they send only what has changed.
         long furthest = steps.merge(i, copies ? step : STEPS + 1, Math::max);
-        once("part " + i, "step " + furthest, slots(part) + ": " + state(move));
+        once("part " + i, "step " + furthest, brief(part) + ": " + state(move));
       }
     }
     if (!move.path("waitsFor").asText().isEmpty()
@@ -93,6 +93,11 @@ final class MoveText {
       case "draining" -> "moved; draining the node";
       default -> "moved";
     };
+  }
+
+  private static String brief(JsonNode part) {
+    int more = part.path("slots").size() - 1;
+    return more > 1 ? part.at("/slots/0").asText() + " and " + more + " more" : slots(part);
   }
 
   static String slots(JsonNode part) {

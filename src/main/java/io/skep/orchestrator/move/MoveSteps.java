@@ -55,9 +55,10 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return entry.value();
   }
 
-  /** Returns the name by which the nodes know the present part. */
+  /** Returns the name by which the nodes know the present part, and which its copies bear. */
   public String name() {
-    return id + "p" + move().part();
+    String printed = id.value().substring(0, Math.min(id.value().length(), 12));
+    return move().part() == 0 ? printed : printed + "p" + move().part();
   }
 
   /** Returns the step that is due. */

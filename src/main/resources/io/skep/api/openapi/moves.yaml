@@ -10,7 +10,7 @@ paths:
         - name: slot
           in: query
           schema: { type: string }
-          description: instead, the data of a slot such as `db.1`, or of a service with one slot
+          description: instead, the data of a slot such as `db.1`, or of a service if they are one
         - name: to
           in: query
           schema: { type: string }
