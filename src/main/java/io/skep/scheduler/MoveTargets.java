@@ -2,6 +2,7 @@ package io.skep.scheduler;
 
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +60,7 @@ public final class MoveTargets {
     Pipeline pipeline = Pipeline.of(slot.group());
     Task task = slot.task();
     if (!ConditionFilter.of(slot.group()).isHealthy(node)) {
-      return node.node().statusMessage().or(() -> Optional.of("it is sick"));
+      return node.node().conditions().stream().findFirst().map(NodeCondition::summary);
     }
     if (task == null) {
       return pipeline.exclusion(node);

@@ -3,7 +3,9 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.Mount;
@@ -27,6 +29,8 @@ final class MovePlanTest extends LawBench {
   private final NodeId from = swarm.join("n1", 8, Map.of());
   private final Map<NodeId, Long> free = new HashMap<>();
   private final Map<NodeId, Map<String, List<VolumeSurvey.User>>> present = new HashMap<>();
+  private final Map<NodeId, List<String>> paths = new HashMap<>();
+  private boolean leavesPaths;
 
   private static Mount reading(String volume) {
     return new Mount("volume", volume, "/" + volume, true, null, null, null, null, null, null);
@@ -48,7 +52,7 @@ final class MovePlanTest extends LawBench {
     SwarmView view = swarm.view();
     List<DataGroup> groups =
         DataGroup.on(view, from).stream().filter(it -> it.isNeeded(view)).toList();
-    MovePlan plan = new MovePlan(view, from, groups, null);
+    MovePlan plan = new MovePlan(view, from, groups, null, leavesPaths);
     Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
     for (NodeId node : Stream.concat(Stream.of(from), plan.candidates().stream()).toList()) {
       Map<String, List<VolumeSurvey.User>> has = present.getOrDefault(node, Map.of());
@@ -61,7 +65,7 @@ final class MovePlanTest extends LawBench {
       }
       surveys.put(node, new VolumeSurvey(volumes, free.getOrDefault(node, 0L), 100, ""));
     }
-    return plan.entries(surveys).stream()
+    return plan.entries(surveys, paths).stream()
         .map(
             entry ->
                 entry.part() == null
@@ -141,6 +145,27 @@ final class MovePlanTest extends LawBench {
     assertThat(plan()).containsExactly("[db.1] [data] n2");
     present.put(from, Map.of("data", List.of(new VolumeSurvey.User("psql", "", true, false))));
     assertThat(plan()).containsExactly("volume data is in use by the container psql");
+  }
+
+  @Test
+  void aSlotThatIsTiedToAPathMovesOnlyOnRequestAndToANodeWithThatPath() {
+    swarm
+        .commands()
+        .cluster(Administrator.initialization("s1", Release.CURRENT.format()), swarm.user());
+    Mount logs = new Mount("bind", "/srv/logs", "/logs", false, null, null, null, null, null, null);
+    serve(
+        Specs.replicated("db", 1)
+            .mounting(Specs.volume("data"), logs)
+            .withLabel(DataHosts.LABEL, "n1"),
+        Specs.replicated("tail", 1).mounting(logs).withLabel(DataHosts.LABEL, "n1"));
+    NodeId other = join("n2", 8, 10);
+    String stays = "tail.1 is tied to /srv/logs on its host, and only volumes are copied";
+
+    assertThat(plan().getFirst()).startsWith("db.1 is tied to /srv/logs").endsWith("--leave-paths");
+    leavesPaths = true;
+    assertThat(plan()).containsExactly("no node fits (n2: it lacks the path /srv/logs)", stays);
+    paths.put(other, List.of("/srv/logs"));
+    assertThat(plan()).containsExactly("[db.1] [data] n2", stays);
   }
 
   @ParameterizedTest

@@ -242,14 +242,14 @@ public final class MoveStory {
         DataGroup.on(view, from).stream()
             .filter(group -> group.isNeeded(view) && (drains || group.has(kind.name(), 1)))
             .toList();
-    MovePlan plan = new MovePlan(view, from, groups, null);
+    MovePlan plan = new MovePlan(view, from, groups, null, false);
     Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
     VolumeSurvey silent = new VolumeSurvey(List.of(), 0, 0, "it is silent");
     view.nodes().keySet().forEach(node -> surveys.put(node, silent));
     swarm.nodes().stream()
         .filter(SimulatedNode::isReachable)
         .forEach(node -> surveys.put(node.id(), disks.survey(node, plan.volumes())));
-    List<MovePlan.Entry> entries = plan.entries(surveys);
+    List<MovePlan.Entry> entries = plan.entries(surveys, Map.of());
     entries.forEach(entry -> swarm.trace().word("plan: " + entry));
     if (entries.isEmpty() || entries.stream().anyMatch(entry -> entry.part() == null)) {
       return Optional.empty();

@@ -27,6 +27,7 @@ final class MoveJson {
       entry
           .sizes()
           .forEach((name, bytes) -> volumes.addObject().put("name", name).put("bytes", bytes));
+      entry.paths().forEach(each.putArray("paths")::add);
       if (part == null) {
         each.put("refusal", entry.refusal());
       } else {

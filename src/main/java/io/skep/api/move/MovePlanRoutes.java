@@ -20,6 +20,8 @@ import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.orchestrator.move.MovePlan;
 import io.skep.protocol.AgentAnswer;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,11 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
     MoveRequest asked =
-        new MoveRequest(request.query().text("slot"), request.query().text("to"), null);
+        new MoveRequest(
+            request.query().text("slot"),
+            request.query().text("to"),
+            request.query().flag("leavePaths"),
+            null);
     String node = request.query().text("node");
     if (node.isEmpty() == asked.slot().isEmpty()) {
       throw new ApiException(400, "expected either the parameter node or the parameter slot");
@@ -103,16 +110,28 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
         .answer(
             Questions.Kind.PLANS,
             request,
-            () -> new MovePlan(view, from, asked.groups(view, from), to))
+            () -> new MovePlan(view, from, asked.groups(view, from), to, asked.leavePaths()))
         .thenCompose(
             plan ->
                 surveys(swarm, plan, from)
-                    .thenCompose(
-                        found ->
+                    .thenCombine(
+                        paths(swarm, plan),
+                        (found, paths) ->
                             questions.answer(
                                 Questions.Kind.PLANS,
                                 request,
-                                () -> new Planned(plan.host(from), plan.entries(found)))));
+                                () -> new Planned(plan.host(from), plan.entries(found, paths))))
+                    .thenCompose(planned -> planned));
+  }
+
+  private static CompletionStage<Map<NodeId, List<String>>> paths(
+      ActiveSwarm swarm, MovePlan plan) {
+    InventoryQuery query = InventoryQuery.ofSources(plan.paths());
+    return ask(
+        swarm,
+        plan.candidates().stream().filter(_ -> !query.asksNothing()),
+        _ -> new AgentQuestion.ReadInventory(query),
+        answer -> answer instanceof AgentAnswer.Found(Inventory found) ? found.paths() : List.of());
   }
 
   private static CompletionStage<Map<NodeId, VolumeSurvey>> surveys(
@@ -124,17 +143,25 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
           "volumes: %d (expected: at most %d); move some slots first"
               .formatted(volumes.size(), MoveSpec.MOST_VOLUMES));
     }
-    Map<NodeId, VolumeSurvey> found = new ConcurrentHashMap<>();
+    return ask(
+        swarm,
+        Stream.concat(Stream.of(from), plan.candidates().stream()),
+        node -> new AgentQuestion.SurveyVolumes(volumes, node.equals(from)),
+        MovePlanRoutes::survey);
+  }
+
+  private static <T> CompletionStage<Map<NodeId, T>> ask(
+      ActiveSwarm swarm,
+      Stream<NodeId> nodes,
+      Function<NodeId, AgentQuestion> question,
+      Function<AgentAnswer, T> reading) {
+    Map<NodeId, T> found = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
-            Stream.concat(Stream.of(from), plan.candidates().stream())
+            nodes
                 .map(
                     node ->
-                        NodeInventories.askAgent(
-                                swarm,
-                                node,
-                                new AgentQuestion.SurveyVolumes(volumes, node.equals(from)),
-                                PATIENCE)
-                            .thenAccept(answer -> found.put(node, survey(answer)))
+                        NodeInventories.askAgent(swarm, node, question.apply(node), PATIENCE)
+                            .thenAccept(answer -> found.put(node, reading.apply(answer)))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> found);

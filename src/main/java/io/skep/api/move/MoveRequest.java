@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot such as {@code db.1}, or a service whose slots all move together; empty for all
  * @param to the name of the new node; empty for any
+ * @param leavePaths whether slots may move although directories tie them to the node
  * @param drain null unless the node is to be drained afterwards
  */
-record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
+record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullable Drain drain) {
   private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
   private static final Set<String> TEXTS = Set.of("slot", "to", "deadline");
-  private static final Set<String> FLAGS = Set.of("drain", "leaveData");
+  private static final Set<String> FLAGS = Set.of("drain", "leaveData", "leavePaths");
 
   /** Reads a body. A misspelt slot would mean all of them, so nothing unknown is taken. */
   static MoveRequest of(JsonNode body) {
@@ -39,7 +40,7 @@ record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
       throw new ApiException(
           400,
           "invalid body (expected: an object with at most the texts slot, to and deadline, and the"
-              + " booleans drain and leaveData)");
+              + " booleans drain, leaveData and leavePaths)");
     }
     String deadline = body.path("deadline").textValue();
     if (deadline != null) {
@@ -52,7 +53,11 @@ record MoveRequest(String slot, String to, MoveSpec.@Nullable Drain drain) {
     if (drain != null && body.has("slot")) {
       throw new ApiException(400, "slot: given with drain (expected: one of them)");
     }
-    return new MoveRequest(body.path("slot").asText(""), body.path("to").asText(""), drain);
+    return new MoveRequest(
+        body.path("slot").asText(""),
+        body.path("to").asText(""),
+        body.path("leavePaths").asBoolean(),
+        drain);
   }
 
   private static boolean isKnown(Map.Entry<String, JsonNode> field) {

@@ -62,19 +62,10 @@ public final class DataCommands {
         description = "such as db.1, or a service if all its slots share the data")
     String slot = "";
 
-    @Option(
-        names = "--to",
-        paramLabel = "NODE",
-        description = "the new node (default: one that fits, with the fewest tasks)")
-    String to = "";
+    @Mixin private final MoveOptions how = new MoveOptions();
 
     @Option(names = "--dry-run", description = "only show the plan")
     boolean dryRun;
-
-    @Option(
-        names = {"-y", "--yes"},
-        description = "do not ask; needed without a terminal")
-    boolean yes;
 
     @Option(
         names = {"-d", "--detach"},
@@ -85,7 +76,7 @@ public final class DataCommands {
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
         MoveCourse course = new MoveCourse(api, text(spec, options));
-        JsonNode plan = course.plan("slot=" + UrlText.encode(slot), to);
+        JsonNode plan = course.plan("slot=" + UrlText.encode(slot), how);
         boolean refused = !MoveCourse.refused(plan).isEmpty();
         if (dryRun || refused) {
           options.print(spec, plan, _ -> {});
@@ -94,13 +85,12 @@ public final class DataCommands {
           }
           return 0;
         }
-        course.requireConsent(yes);
         ObjectNode body =
             ApiClient.JSON
                 .createObjectNode()
                 .put("slot", slot)
                 .put("to", plan.at("/parts/0/to/id").asText());
-        String id = course.start(plan, body);
+        String id = course.start(plan, body, how);
         if (detach) {
           options.print(spec, course.get(id), _ -> {});
           return 0;

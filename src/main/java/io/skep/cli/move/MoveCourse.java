@@ -34,8 +34,15 @@ public final class MoveCourse {
    *
    * @param what the query, such as {@code node=n2}
    */
-  public JsonNode plan(String what, String to) {
-    JsonNode plan = api.get("/skep/v1/move-plan?" + what + "&to=" + UrlText.encode(to));
+  public JsonNode plan(String what, MoveOptions how) {
+    JsonNode plan =
+        api.get(
+            "/skep/v1/move-plan?"
+                + what
+                + "&to="
+                + UrlText.encode(how.to)
+                + "&leavePaths="
+                + how.leavePaths);
     text.plan(plan);
     return plan;
   }
@@ -49,18 +56,20 @@ public final class MoveCourse {
         .collect(Collectors.joining(", "));
   }
 
-  /** Asks on a terminal, and fails without one: a move stops tasks. */
-  public void requireConsent(boolean given) {
-    if (!given && !Terminal.isAttached()) {
+  /**
+   * Starts a move from the plan's node, and returns its id. It stops tasks, so this needs consent.
+   */
+  public String start(JsonNode plan, ObjectNode body, MoveOptions how) {
+    if (!how.yes && !Terminal.isAttached()) {
       throw new CommandFailed("nothing was changed; add --yes to move the data");
     }
-    if (!given && !Terminal.confirms(out, "Move?")) {
+    if (!how.yes && !Terminal.confirms(out, "Move?")) {
       throw new CommandFailed("nothing was changed");
     }
-  }
-
-  /** Starts a move from the plan's node, and returns its id. */
-  public String start(JsonNode plan, ObjectNode body) {
+    body.put("leavePaths", how.leavePaths);
+    if (!how.to.isEmpty()) {
+      body.put("to", how.to);
+    }
     String id =
         api.post("/skep/v1/nodes/" + plan.at("/from/id").asText() + "/moves", body)
             .path("id")

@@ -39,6 +39,7 @@ final class MoveText {
                 + ", "
                 + Sizes.text(volume.path("bytes").asLong()));
       }
+      part.path("paths").forEach(path -> line("  " + path.asText() + " is not copied"));
     }
   }
 

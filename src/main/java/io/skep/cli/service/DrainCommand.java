@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.move.MoveCourse;
+import io.skep.cli.move.MoveOptions;
 import io.skep.model.UrlText;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
@@ -62,21 +63,12 @@ public final class DrainCommand implements Callable<Integer> {
           "first move the local volumes of the node's slots to other nodes, with their tasks")
   boolean moveData;
 
-  @Option(
-      names = "--to",
-      paramLabel = "NODE",
-      description = "with --move-data: the node for all data (default: any that fit)")
-  String to = "";
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask before data move; needed without a terminal")
-  boolean yes;
+  @Mixin private final MoveOptions how = new MoveOptions();
 
   @Override
   public Integer call() throws InterruptedException {
-    if (!to.isEmpty() && !moveData) {
-      throw new CommandFailed("--to: given without --move-data");
+    if (how.areGiven() && !moveData) {
+      throw new CommandFailed("--to and --leave-paths need --move-data");
     }
     DrainText text =
         new DrainText(
@@ -124,7 +116,7 @@ public final class DrainCommand implements Callable<Integer> {
             api, options.json ? spec.commandLine().getErr() : spec.commandLine().getOut());
     String move = course.draining(id).orElse("");
     if (move.isEmpty()) {
-      JsonNode plan = course.plan("node=" + id, to);
+      JsonNode plan = course.plan("node=" + id, how);
       if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
         throw new CommandFailed(
             "nothing was changed, as %s cannot move; --leave-data drains without those data"
@@ -134,11 +126,10 @@ public final class DrainCommand implements Callable<Integer> {
         return null;
       }
       text.planAfter(drain, plan);
-      course.requireConsent(yes);
       ObjectNode body =
           ApiClient.JSON.createObjectNode().put("drain", true).put("leaveData", leaveData);
       Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
-      move = course.start(plan, to.isEmpty() ? body : body.put("to", to));
+      move = course.start(plan, body, how);
     }
     return detach ? course.get(move) : course.follow(move);
   }

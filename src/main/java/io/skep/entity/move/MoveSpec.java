@@ -42,6 +42,11 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
    * @param volume its name on the node
    */
   public record Use(String service, long slot, String source, String volume) {
+    /** Whether it is a path of the host instead. That is not copied, but ties the slot too. */
+    public boolean hasPath() {
+      return volume.startsWith("/");
+    }
+
     /** Returns the slot, such as {@code db.1}. */
     public String slotName() {
       return slot == 0 ? service : service + "." + slot;
@@ -61,7 +66,12 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
 
     /** Returns the names of the volumes, sorted. */
     public List<String> volumes() {
-      return uses.stream().map(Use::volume).distinct().sorted().toList();
+      return uses.stream()
+          .filter(use -> !use.hasPath())
+          .map(Use::volume)
+          .distinct()
+          .sorted()
+          .toList();
     }
 
     /** Returns the names of the slots, sorted. */

@@ -106,19 +106,15 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
             ? anonymous(view, service, slot)
             : List.of(home.volume());
     Use first = new Use(service, slot, home.source(), home.volume());
-    String obstacle =
-        home.volume().startsWith("/")
-            ? "%s has its data in the directory %s, and only volumes can move"
-                .formatted(first.slotName(), home.volume())
-            : volumes.isEmpty() || home.volume().contains("{{")
-                ? "the names of the volumes of %s are known only once it has a task there"
-                    .formatted(first.slotName())
-                : "";
-    if (obstacle.isEmpty()) {
+    if (!first.hasPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {
       List<Use> uses =
           volumes.stream().map(volume -> new Use(service, slot, home.source(), volume)).toList();
       join(all, new DataGroup(uses, Set.copyOf(volumes), ""));
     } else if (mounted) {
+      String obstacle =
+          first.hasPath()
+              ? ""
+              : "the volumes of " + first.slotName() + " are known only once it has a task there";
       join(all, new DataGroup(List.of(first), Set.of(home.volume()), obstacle));
     }
   }
@@ -145,7 +141,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
             related.stream().map(DataGroup::obstacle).max(String::compareTo).orElseThrow()));
   }
 
-  /** A shared directory ties no slots together, as it cannot move anyway. */
+  /** A shared directory ties no slots together, as it is not copied. */
   private boolean touches(DataGroup other) {
     for (Use use : uses) {
       for (Use each : other.uses) {
@@ -188,6 +184,16 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .map(ServiceSpec::taskTemplate)
                     .filter(task -> LocalVolumes.withHomes(task).contains(use.source()))
                     .isPresent());
+  }
+
+  /** Returns the paths of the host that their tasks mount, sorted. */
+  public List<String> paths(SwarmView view) {
+    return movers(view, uses).stream()
+        .flatMap(slot -> LocalVolumes.withHomes(slot.group().spec()).stream())
+        .filter(source -> source.startsWith("/") && !source.contains("{{"))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Whether this slot is one of them. */

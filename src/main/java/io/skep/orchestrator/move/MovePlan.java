@@ -38,18 +38,25 @@ public final class MovePlan {
   /**
    * What becomes of a group.
    *
+   * @param paths those of the host that its tasks mount, which are not copied
    * @param part null if it cannot move
    * @param refusal why not; empty if it can
    * @param sizes the bytes of each volume
    * @param free the bytes that the new node has left afterwards
    */
   public record Entry(
-      DataGroup group, @Nullable Part part, String refusal, Map<String, Long> sizes, long free) {}
+      DataGroup group,
+      List<String> paths,
+      @Nullable Part part,
+      String refusal,
+      Map<String, Long> sizes,
+      long free) {}
 
   private final SwarmView view;
   private final NodeId from;
   private final List<DataGroup> groups;
   private final @Nullable NodeId wanted;
+  private final boolean leavesPaths;
   private final MoveTargets targets;
   private final Map<NodeId, Long> bytes = new HashMap<>();
   private final Map<NodeId, Long> files = new HashMap<>();
@@ -58,8 +65,15 @@ public final class MovePlan {
    * Plans for these groups of a node.
    *
    * @param wanted the node that they are to go to; null for any
+   * @param leavesPaths whether slots may move although directories tie them to the node
    */
-  public MovePlan(SwarmView view, NodeId from, List<DataGroup> groups, @Nullable NodeId wanted) {
+  public MovePlan(
+      SwarmView view,
+      NodeId from,
+      List<DataGroup> groups,
+      @Nullable NodeId wanted,
+      boolean leavesPaths) {
+    this.leavesPaths = leavesPaths;
     this.view = view;
     this.from = from;
     this.groups = List.copyOf(groups);
@@ -70,6 +84,11 @@ public final class MovePlan {
   /** Returns the volumes to ask for. */
   public List<String> volumes() {
     return groups.stream().flatMap(group -> group.volumes().stream()).distinct().sorted().toList();
+  }
+
+  /** Returns the paths to ask for. */
+  public List<String> paths() {
+    return groups.stream().flatMap(group -> group.paths(view).stream()).distinct().toList();
   }
 
   /** Returns the nodes to ask, besides the one that has the volumes. */
@@ -84,20 +103,25 @@ public final class MovePlan {
         .filter(node -> wanted == null ? !node.equals(from) : node.equals(wanted));
   }
 
-  /** Returns the plan, given the answers of the nodes. A silent node has an obstacle in its own. */
-  public List<Entry> entries(Map<NodeId, VolumeSurvey> surveys) {
-    return groups.stream().map(group -> entry(group, surveys)).toList();
+  /**
+   * Returns the plan, given the answers of the nodes. A silent node has an obstacle in its survey.
+   *
+   * @param paths those that each of the candidates has
+   */
+  public List<Entry> entries(Map<NodeId, VolumeSurvey> surveys, Map<NodeId, List<String>> paths) {
+    return groups.stream().map(group -> entry(group, surveys, paths)).toList();
   }
 
-  private Entry entry(DataGroup group, Map<NodeId, VolumeSurvey> surveys) {
+  private Entry entry(
+      DataGroup group, Map<NodeId, VolumeSurvey> surveys, Map<NodeId, List<String>> paths) {
     VolumeSurvey source = Objects.requireNonNull(surveys.get(from));
     Map<String, Long> sizes = new TreeMap<>();
     group
         .volumes()
         .forEach(name -> source.volume(name).ifPresent(it -> sizes.put(name, it.bytes())));
-    Optional<String> held = obstacle(group, group.written(), source);
+    Optional<String> held = tie(group).or(() -> obstacle(group, group.written(), source));
     if (held.isPresent()) {
-      return new Entry(group, null, held.get(), sizes, 0);
+      return new Entry(group, group.paths(view), null, held.get(), sizes, 0);
     }
     List<String> reasons = new ArrayList<>();
     for (NodeId node : others().toList()) {
@@ -106,13 +130,21 @@ public final class MovePlan {
       if (refusal.isEmpty() && target != null) {
         List<Use> uses = lacking(group, source, target);
         Part part = new Part(host(node), uses, sum(source, uses, VolumeSurvey.Volume::bytes));
-        refusal = obstacle(group, part.volumes(), source).or(() -> against(part, source, target));
+        refusal =
+            obstacle(group, part.volumes(), source)
+                .or(() -> against(part, source, target))
+                .or(
+                    () ->
+                        group.paths(view).stream()
+                            .filter(path -> !paths.getOrDefault(node, List.of()).contains(path))
+                            .findFirst()
+                            .map(path -> "it lacks the path " + path));
         if (refusal.isEmpty()) {
           targets.take(node, DataGroup.movers(view, uses));
           files.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
           sizes.keySet().retainAll(part.volumes());
           long free = target.freeBytes() - bytes.merge(node, part.bytes(), Long::sum);
-          return new Entry(group, part, "", sizes, free);
+          return new Entry(group, group.paths(view), part, "", sizes, free);
         }
       }
       refusal.ifPresent(why -> reasons.add(host(node).hostname() + ": " + why));
@@ -120,10 +152,25 @@ public final class MovePlan {
     String why = String.join("; ", reasons.subList(0, Math.min(reasons.size(), NAMED)));
     return new Entry(
         group,
+        group.paths(view),
         null,
         why.isEmpty() ? "there is no other node" : "no node fits (" + why + ")",
         sizes,
         0);
+  }
+
+  private Optional<String> tie(DataGroup group) {
+    boolean hasVolumes = !group.volumes().isEmpty();
+    return group.uses().stream()
+        .filter(use -> use.hasPath() && !(leavesPaths && hasVolumes))
+        .findFirst()
+        .map(
+            use ->
+                "%s is tied to %s on its host, and only volumes are copied"
+                        .formatted(use.slotName(), use.volume())
+                    + (hasVolumes
+                        ? "; put it on the new node yourself, and add --leave-paths"
+                        : ""));
   }
 
   /** A volume that is only read goes along unless it is empty, or the new node has its own. */

@@ -301,7 +301,11 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return groups.stream()
         .flatMap(
             group -> group.uses().stream().filter(use -> group.written().contains(use.volume())))
-        .filter(use -> slots.contains(use.slotName()) && !part.volumes().contains(use.volume()))
+        .filter(
+            use ->
+                slots.contains(use.slotName())
+                    && !part.uses().contains(use)
+                    && !part.volumes().contains(use.volume()))
         .map(use -> use.slotName() + " has got other data meanwhile: " + use.volume())
         .findFirst();
   }

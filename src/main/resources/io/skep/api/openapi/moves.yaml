@@ -15,6 +15,10 @@ paths:
           in: query
           schema: { type: string }
           description: the new node; by default any that fits
+        - name: leavePaths
+          in: query
+          schema: { type: boolean }
+          description: move slots although bind mounts tie them to the host
       responses:
         "200":
           description: the plan
@@ -114,6 +118,7 @@ components:
       properties:
         slot: { type: string, description: "such as `db.1`; by default all slots of the node" }
         to: { type: string, description: the new node; by default any that fit }
+        leavePaths: { type: boolean, description: move slots although bind mounts tie them }
         drain: { type: boolean, description: drain the node once all has moved }
         deadline: { type: string, description: "that of the drain, such as `5m`" }
         leaveData: { type: boolean, description: drain although some data cannot move }
@@ -143,6 +148,10 @@ components:
             properties:
               name: { type: string }
               bytes: { type: integer, description: its size on the disk }
+        paths:
+          type: array
+          items: { type: string }
+          description: their bind mounts, which are not copied
         to: { $ref: "#/components/schemas/MoveNode" }
         freeAfter: { type: integer, description: the bytes that the new node has left afterwards }
         refusal: { type: string, description: why they cannot move; there is no `to` then }

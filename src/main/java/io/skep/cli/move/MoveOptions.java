@@ -1,0 +1,29 @@
+package io.skep.cli.move;
+
+import picocli.CommandLine.Option;
+
+/** The options that {@code skep data move} shares with {@code skep drain --move-data}. */
+public final class MoveOptions {
+  @Option(
+      names = "--to",
+      paramLabel = "NODE",
+      description =
+          "the node that the data move to (default: one that fits, with the fewest tasks)")
+  String to = "";
+
+  @Option(
+      names = "--leave-paths",
+      description =
+          "move slots although bind mounts tie them to the host; the new one must have the paths")
+  boolean leavePaths;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask before data move; needed without a terminal")
+  boolean yes;
+
+  /** Whether any was given that says how data move. */
+  public boolean areGiven() {
+    return !to.isEmpty() || leavePaths;
+  }
+}
