@@ -118,14 +118,15 @@ final class ImageDeliveryTest {
     SwarmView view = bench.swarm.view();
     ImageDelivery delivery =
         new ImageDelivery(ONE, nodes("n1", "n2"), ImageDelivery.Copies.TWO, List.of());
-    ImageDelivery.Step step;
-    while (!((step = delivery.next(view)) instanceof ImageDelivery.Step.End)) {
+    ImageDelivery.Step step = delivery.next(view);
+    while (!(step instanceof ImageDelivery.Step.End)) {
       if (step instanceof ImageDelivery.Step.Ask(List<NodeId> asked)) {
         asked.stream().filter(away::equals).forEach(node -> delivery.silent(node, "not connected"));
         asked.stream()
             .filter(node -> !node.equals(away))
             .forEach(node -> delivery.answered(node, true));
       }
+      step = delivery.next(view);
     }
     assertThat(step).isEqualTo(new ImageDelivery.Step.End(""));
   }

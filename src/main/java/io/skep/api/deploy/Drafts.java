@@ -59,6 +59,8 @@ public final class Drafts {
   /** The header in which access control puts the {@link StackImages.Reach} of each service. */
   public static final String REACH = "X-Judged-Images";
 
+  private static final List<StackImages.Reach> REACHES = List.of(StackImages.Reach.values());
+
   private Drafts() {}
 
   /**
@@ -115,10 +117,7 @@ public final class Drafts {
   /** Returns the value of {@link #REACH}: a digit for each service. */
   public static String reach(StackImages images) {
     return images.stack().services().stream()
-        .map(
-            service ->
-                String.valueOf(
-                    List.of(StackImages.Reach.values()).indexOf(images.reach().apply(service))))
+        .map(service -> String.valueOf(REACHES.indexOf(images.reach().apply(service))))
         .collect(Collectors.joining());
   }
 
@@ -126,7 +125,7 @@ public final class Drafts {
   static StackImages.Reach reach(ApiRequest request, List<StackService> all, StackService service) {
     String digits = request.headers().value(REACH).orElse("");
     return digits.matches("[012]{" + all.size() + "}")
-        ? StackImages.Reach.values()[digits.charAt(all.indexOf(service)) - '0']
+        ? REACHES.get(digits.charAt(all.indexOf(service)) - '0')
         : digits.isEmpty() ? StackImages.Reach.PIN : StackImages.Reach.NOTHING;
   }
 

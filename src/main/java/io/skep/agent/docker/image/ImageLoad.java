@@ -73,8 +73,13 @@ final class ImageLoad implements ImageExchange.Load {
                 .sum()
             + Tar.end().length;
     out.write(
-        ("POST %s HTTP/1.0\r\nHost: docker\r\nContent-Type: application/x-tar\r\n"
-                + "Content-Length: %d\r\n\r\n")
+        """
+        POST %s HTTP/1.0\r
+        Host: docker\r
+        Content-Type: application/x-tar\r
+        Content-Length: %d\r
+        \r
+        """
             .formatted(path, length)
             .getBytes(UTF_8));
   }

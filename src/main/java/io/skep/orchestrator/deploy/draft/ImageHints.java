@@ -9,7 +9,7 @@ import java.util.Set;
  * @param built those that no registry is asked for: they were just built, or only a build names
  *     them
  * @param builder the id of the node that has just built them; else empty
- * @param buildable those of services with {@code build}
+ * @param buildable those of services that say how to build them
  * @param refusals what registries have said instead of a digest; an empty text for no answer
  * @param resolves false if no image is to be pinned, except for the built ones
  */
