@@ -26,12 +26,6 @@ public final class VolumeMoveBench {
   private static final String TASK =
       "trap 'head -c 16777216 /dev/urandom >/data/last; exit' TERM; sleep 99999 & wait";
 
-  private static final String SSHD =
-      """
-      mkdir -p /run/sshd
-      /usr/sbin/sshd -f /dev/null -h %1$s -o StrictModes=no -o AuthorizedKeysFile=%1$s.pub
-      """;
-
   /** A volume, and the script that fills it. */
   private record Content(String name, String script) {}
 
@@ -86,7 +80,13 @@ public final class VolumeMoveBench {
       swarm.join(worker);
       swarm.daemon(worker).stop();
       swarm.daemon(worker).restart(); // Now with a worker's options for the JVM.
-      run(worker, SSHD.formatted(key));
+      run(
+          worker,
+          """
+      mkdir -p /run/sshd
+      /usr/sbin/sshd -f /dev/null -h %1$s -o StrictModes=no -o AuthorizedKeysFile=%1$s.pub
+      """
+              .formatted(key));
     }
     swarm.docker(0).ok("node", "update", "--availability", "pause", swarm.host(0).name());
     swarm.docker(0).ok("node", "update", "--availability", "pause", swarm.host(2).name());

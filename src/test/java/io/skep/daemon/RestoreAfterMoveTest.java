@@ -41,8 +41,9 @@ class RestoreAfterMoveTest {
       old.skep("data", "move", "--yes", "db").orThrow();
     }
     String restore =
-        "restore %1$s/backup --key-file %1$s/key --to %1$s/new --advertise-addr 127.0.0.1";
-    LocalDaemon.run(DaemonMain.commandLine(), restore.formatted(folder).split(" ", -1)).orThrow();
+        "restore %1$s/backup --key-file %1$s/key --to %1$s/new --advertise-addr 127.0.0.1"
+            .formatted(folder);
+    LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ", -1)).orThrow();
 
     try (LocalDaemon restored = daemon("new", "disk")) {
       await()

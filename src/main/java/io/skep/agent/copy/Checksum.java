@@ -1,5 +1,7 @@
 package io.skep.agent.copy;
 
+import java.time.Instant;
+
 /**
  * Sums up the entries of one directory in any order, by which the receiver finds one that is
  * missing, extra or different.
@@ -20,8 +22,8 @@ final class Checksum {
       sum = mix(sum, owners.user(status.user()));
       sum = mix(sum, owners.group(status.group()));
       sum = mix(sum, Entry.sizeOf(status));
-      sum = mix(sum, status.modified().getEpochSecond());
-      sum = mix(sum, status.modified().getNano());
+      Instant modified = status.modified();
+      sum = mix(mix(sum, modified.getEpochSecond()), modified.getNano());
     }
     return sum;
   }
