@@ -4,6 +4,7 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.entity.CommandResult;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MovePhase;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.node.NodeCommand;
@@ -70,13 +71,34 @@ final class MoveWork {
         recovered();
         place = VolumeCargo.place(steps.name());
       }
-      MoveStep step = steps.next();
+      MoveStep step = tidied(steps).orElse(steps.next());
       while (step != null) {
         step = perform(steps, step);
       }
     }
     recovered();
     done.run();
+  }
+
+  /** Tries to set an old copy aside between other steps, and returns what follows a success. */
+  private Optional<MoveStep> tidied(MoveSteps steps) {
+    return steps
+        .tidying()
+        .filter(_ -> steps.move().phase() != MovePhase.TIDYING)
+        .flatMap(
+            step ->
+                ask(step.node(), setAside(steps, step.part()))
+                            instanceof AgentAnswer.VolumesChanged done
+                        && done.error().isEmpty()
+                    ? Optional.of(
+                        MoveSteps.finish(new MoveEvent.OldCopyKept(step.part(), done.setAside())))
+                    : Optional.empty());
+  }
+
+  private AgentQuestion setAside(MoveSteps steps, int number) {
+    Part part = steps.move().spec().parts().get(number);
+    return new AgentQuestion.SetVolumesAside(
+        steps.name(number), version, part.volumes(), part.to().hostname());
   }
 
   private void recovered() {
@@ -111,13 +133,12 @@ final class MoveWork {
               node,
               new AgentQuestion.AdoptVolumes(steps.name(), version, volumes),
               steps::moved);
-      case MoveStep.SetAside(NodeId node) ->
+      case MoveStep.SetAside(NodeId node, int moved) ->
           order(
               steps,
               node,
-              new AgentQuestion.SetVolumesAside(
-                  steps.name(), version, volumes, steps.move().present().to().hostname()),
-              names -> new MoveEvent.OldCopyKept(part, names));
+              setAside(steps, moved),
+              names -> new MoveEvent.OldCopyKept(moved, names));
       case MoveStep.Discard(NodeId node) ->
           order(
               steps,

@@ -1,6 +1,6 @@
 package io.skep.state;
 
-import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.move.MoveSpec.Host;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.move.MoveSpec.Use;
@@ -19,11 +19,11 @@ record MovedHomes(Host from, Part part) {
   /** How many of the hosts that a volume has been moved from are remembered. */
   private static final int MOST_NAMES = 16;
 
-  /** Returns the homes after the present part of this move. */
-  static DataHomes after(DataHomes before, Move move) {
-    MovedHomes moved = new MovedHomes(move.spec().from(), move.present());
+  /** Returns the homes after the part with this number. */
+  static DataHomes after(DataHomes before, MoveSpec move, int number) {
+    MovedHomes moved = new MovedHomes(move.from(), move.parts().get(number));
     PMap<String, PMap<Long, SlotData>> all = before.services();
-    for (Use use : move.present().uses()) {
+    for (Use use : moved.part.uses()) {
       PMap<Long, SlotData> slots = all.getOrDefault(use.service(), HashTreePMap.empty());
       all =
           all.plus(

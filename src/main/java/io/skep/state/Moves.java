@@ -70,9 +70,12 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   public static List<NodeId> closed(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .map(Versioned::value)
-        .filter(move -> isIn(view, move, move.present(), task) || mounts(task, move.present()))
-        .flatMap(move -> move.closed().stream())
-        .flatMap(host -> node(view, host).stream())
+        .flatMap(
+            move ->
+                move.closed().stream()
+                    .filter(
+                        each -> isIn(view, move, each.part(), task) || mounts(task, each.part())))
+        .flatMap(each -> node(view, each.host()).stream())
         .sorted()
         .toList();
   }
@@ -136,8 +139,8 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     SharedObjects shared = view.shared().withMoves(next);
     return view.withShared(
         logged.index(),
-        event instanceof MoveEvent.DataMoved
-            ? shared.withHomes(MovedHomes.after(shared.homes(), after))
+        event instanceof MoveEvent.DataMoved moved
+            ? shared.withHomes(MovedHomes.after(shared.homes(), after.spec(), moved.part()))
             : shared);
   }
 

@@ -37,15 +37,15 @@ final class MoveLawsTest {
               Mutation.of(
                   "a task gets the node whose copy is not set aside yet",
                   "entity/move/Move",
-                  "case TIDYING -> List.of(spec.from());",
-                  "case TIDYING -> List.of();")),
+                  "untidy.forEach(number",
+                  "List.<Integer>of().forEach(number")),
           new Defect(
               SimulatedDisks.KEPT,
               Mutation.of(
                   "the slots do not follow their data",
                   "state/Moves",
-                  "event instanceof MoveEvent.DataMoved\n",
-                  "false\n")));
+                  "DataMoved moved\n",
+                  "DataMoved moved && moved.part() < 0\n")));
 
   @Test
   void allLawsHold() {

@@ -46,7 +46,14 @@ final class SimulatedMoves {
       for (MoveId id : new TreeSet<>(swarm.view().shared().moves().underWay().keySet())) {
         MoveSteps.of(swarm.view(), id)
             .filter(_ -> busy.add(id))
-            .ifPresent(it -> later(it, it.next()));
+            .ifPresent(
+                it ->
+                    later(
+                        it,
+                        it.tidying()
+                            .filter(_ -> swarm.chance().half())
+                            .<MoveStep>map(step -> step)
+                            .orElse(it.next())));
       }
       swarm.time().after(LOOK, this::look);
     }
@@ -80,9 +87,13 @@ final class SimulatedMoves {
         AgentQuestion order = new AgentQuestion.AdoptVolumes(steps.name(), version, volumes);
         return order(steps, node, order, steps.moved(Map.of()));
       }
-      case MoveStep.SetAside(NodeId node) -> {
-        AgentQuestion order = new AgentQuestion.SetVolumesAside(steps.name(), version, volumes, "");
-        return order(steps, node, order, new MoveEvent.OldCopyKept(part, Map.of()));
+      case MoveStep.SetAside(NodeId node, int moved) -> {
+        AgentQuestion order =
+            new AgentQuestion.SetVolumesAside(
+                steps.name(moved), version, steps.move().spec().parts().get(moved).volumes(), "");
+        return order(steps, node, order, new MoveEvent.OldCopyKept(moved, Map.of()))
+            .filter(
+                next -> next.equals(MoveSteps.finish(new MoveEvent.OldCopyKept(moved, Map.of()))));
       }
       case MoveStep.Discard(NodeId node) -> {
         AgentQuestion order = new AgentQuestion.DiscardVolumes(steps.name(), version);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
 import io.skep.entity.move.Move;
 import io.skep.entity.move.MoveSpec;
+import io.skep.orchestrator.move.DataGroup;
 import io.skep.orchestrator.move.MovePlan;
 import io.skep.orchestrator.move.MoveSteps;
 import java.util.List;
@@ -21,8 +22,7 @@ final class MoveJson {
     for (MovePlan.Entry entry : entries) {
       MoveSpec.Part part = entry.part();
       ObjectNode each = parts.addObject();
-      (part == null ? entry.group().slotNames() : part.slotNames())
-          .forEach(each.putArray("slots")::add);
+      entry.slots().forEach(each.putArray("slots")::add);
       ArrayNode volumes = each.putArray("volumes");
       entry
           .sizes()
@@ -31,6 +31,7 @@ final class MoveJson {
       if (part == null) {
         each.put("refusal", entry.refusal());
       } else {
+        entry.replaces().forEach(each.putArray("replaces")::add);
         each.put("freeAfter", entry.free()).set("to", host(part.to()));
       }
     }
@@ -52,16 +53,20 @@ final class MoveJson {
     json.set("from", host(move.spec().from()));
     ArrayNode parts = json.putArray("parts");
     for (MoveSpec.Part part : move.spec().parts()) {
-      boolean moved = move.hasMoved(parts.size());
+      boolean moved = parts.size() < move.part();
       ObjectNode each = parts.addObject().put("bytes", part.bytes()).put("moved", moved);
       each.set("to", host(part.to()));
-      part.slotNames().forEach(each.putArray("slots")::add);
+      DataGroup.shown(steps.view(), part.uses()).forEach(each.putArray("slots")::add);
       part.volumes().forEach(each.putArray("volumes")::add);
       ArrayNode copies = each.putArray("oldCopies");
       part.volumes().stream()
           .map(move.oldCopies()::get)
           .filter(Objects::nonNull)
           .forEach(copies::add);
+      part.volumes().stream()
+          .map(move.replaced()::get)
+          .filter(Objects::nonNull)
+          .forEach(each.putArray("replaced")::add);
       if (moved) {
         steps.notBack(part).forEach(each.putObject("notRunning")::put);
       }

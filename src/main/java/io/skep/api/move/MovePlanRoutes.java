@@ -87,7 +87,7 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
     for (MovePlan.Entry entry : plan.entries()) {
       if (entry.part() == null && (drain == null || !drain.leaveData())) {
         throw new ApiException(
-            409, String.join(", ", entry.group().slotNames()) + " cannot move: " + entry.refusal());
+            409, String.join(", ", entry.slots()) + " cannot move: " + entry.refusal());
       }
     }
     List<MoveSpec.Part> parts =

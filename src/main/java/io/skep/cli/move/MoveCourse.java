@@ -106,6 +106,7 @@ public final class MoveCourse {
       move = get(move.path("id").asText());
     }
     text.changes(move);
+    text.end(move);
     return move;
   }
 
@@ -113,11 +114,7 @@ public final class MoveCourse {
   private static boolean hasEnded(JsonNode move) {
     return switch (move.path("phase").asText()) {
       case "done", "failed", "discarding" -> true;
-      case "tidying" ->
-          !move.path("problem").asText().isEmpty()
-              || (!move.path("waitsFor").asText().isEmpty()
-                  && !move.path("drain").asBoolean()
-                  && move.path("part").asInt() == move.path("parts").size() - 1);
+      case "tidying" -> !move.path("waitsFor").asText().isEmpty();
       default -> false;
     };
   }

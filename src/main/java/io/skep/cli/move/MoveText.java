@@ -39,6 +39,11 @@ final class MoveText {
                 + ", "
                 + Sizes.text(volume.path("bytes").asLong()));
       }
+      for (JsonNode volume : part.path("replaces")) {
+        line(
+            "  warning: %s has other data in its volume %s, from an earlier stay of the slot; they are set aside"
+                .formatted(part.at("/to/name").asText(), volume.asText()));
+      }
       part.path("paths").forEach(path -> line("  " + path.asText() + " is not copied"));
     }
   }
@@ -50,6 +55,13 @@ final class MoveText {
       JsonNode part = parts.path(i);
       if (part.path("moved").asBoolean()) {
         once("moved " + i, "", brief(part) + ": its data are on " + part.at("/to/name").asText());
+        for (JsonNode copy : part.path("replaced")) {
+          once(
+              copy.asText(),
+              "",
+              "%s keeps what it had as volume %s"
+                  .formatted(part.at("/to/name").asText(), copy.asText()));
+        }
         for (JsonNode copy : part.path("oldCopies")) {
           String from = move.at("/from/name").asText();
           once(
@@ -70,6 +82,15 @@ final class MoveText {
     if (!move.path("waitsFor").asText().isEmpty()
         && !move.path("waitsFor").asText().endsWith(" stops")) {
       once("waits", move.path("waitsFor").asText(), "waiting: " + move.path("waitsFor").asText());
+    }
+  }
+
+  /** Says what is left to a node that does not get on. */
+  void end(JsonNode move) {
+    if (move.path("phase").asText().equals("tidying")) {
+      line(
+          "The old copy still has its real name on %s. That node renames it as soon as it can, and gets no task with the volume until then."
+              .formatted(move.at("/from/name").asText()));
     }
   }
 

@@ -10,7 +10,9 @@ import io.skep.model.Decision;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.NotFound;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +31,14 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
       case StartMove _ -> Decision.nothing();
       case MoveCommand.ForgetMove _ ->
           Decision.acceptIf(!state.phase().hasEnded(), new MoveEvent.MoveForgotten());
+      case FinishPhase(MoveEvent.OldCopyKept kept) ->
+          Decision.acceptIf(
+              state.untidy().contains(kept.part()) && !state.phase().hasEnded(), kept);
       case FinishPhase(MoveEvent.Step step) ->
           Decision.acceptIf(step.part() == state.part() && step.ends() == state.phase(), step);
       case AbandonMove _ when !state.problem().isEmpty() -> Decision.nothing();
-      case AbandonMove _ when state.phase() == MovePhase.DONE || isOnlyTidying(state) ->
+      case AbandonMove _
+          when state.phase() == MovePhase.DONE || state.phase() == MovePhase.TIDYING ->
           Decision.refuse(
               new MoveRejection(
                   "move " + id + ": all has moved (expected: one that is under way)"));
@@ -42,51 +48,58 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
     };
   }
 
-  private static boolean isOnlyTidying(Move state) {
-    return state.outstanding().isEmpty() && state.spec().drain() == null;
-  }
-
   @Override
   public Move apply(@Nullable Move state, MoveEvent event, Meta meta) {
     if (event instanceof MoveStarted(MoveSpec spec)) {
-      return new Move(spec, meta.principal().subject(), 0, MovePhase.COPYING, "", Map.of());
+      String by = meta.principal().subject();
+      return new Move(spec, by, 0, MovePhase.COPYING, "", List.of(), Map.of(), Map.of());
     }
     if (state == null) {
       throw new IllegalStateException("move " + id + ": starts with " + event);
     }
+    List<Integer> untidy = new ArrayList<>(state.untidy());
     Map<String, String> copies = new HashMap<>(state.oldCopies());
-    if (event instanceof MoveEvent.OldCopyKept kept) {
+    Map<String, String> replaced = new HashMap<>(state.replaced());
+    if (event instanceof MoveEvent.DataMoved moved) {
+      untidy.add(moved.part());
+      replaced.putAll(moved.replaced());
+    } else if (event instanceof MoveEvent.OldCopyKept kept) {
+      untidy.removeIf(part -> part == kept.part());
       copies.putAll(kept.names());
     }
-    MovePhase phase = phase(state, event);
-    return new Move(
-        state.spec(),
-        state.by(),
-        state.part() + (state.hasMoved(state.part()) && phase != MovePhase.TIDYING ? 1 : 0),
-        phase,
+    String problem =
         switch (event) {
           case MoveAbandoned(String reason) -> reason;
           case MoveEvent.MoveForgotten _ -> "the swarm was restored";
           default -> state.problem();
-        },
-        copies);
+        };
+    MovePhase phase = phase(state, event);
+    MovePhase end = problem.isEmpty() ? MovePhase.DONE : MovePhase.FAILED;
+    return new Move(
+        state.spec(),
+        state.by(),
+        state.part() + (event instanceof MoveEvent.DataMoved ? 1 : 0),
+        phase == MovePhase.TIDYING && untidy.isEmpty() ? end : phase,
+        problem,
+        untidy,
+        copies,
+        replaced);
   }
 
   private static MovePhase phase(Move state, MoveEvent event) {
     return switch (event) {
-      case MoveStarted _ -> state.phase();
+      case MoveStarted _, MoveEvent.OldCopyKept _ -> state.phase();
       case MoveEvent.DataCopied _ -> MovePhase.STOPPING;
       case MoveEvent.CopyVerified _ -> MovePhase.SWITCHING;
-      case MoveEvent.DataMoved _ -> MovePhase.TIDYING;
-      case MoveEvent.OldCopyKept _ when !state.problem().isEmpty() -> MovePhase.FAILED;
-      case MoveEvent.OldCopyKept _ when !state.outstanding().isEmpty() -> MovePhase.COPYING;
-      case MoveEvent.OldCopyKept _ ->
-          state.spec().drain() == null ? MovePhase.DONE : MovePhase.DRAINING;
-      case MoveEvent.DrainBegun _ -> MovePhase.DONE;
-      case MoveEvent.CopyDiscarded _, MoveEvent.MoveForgotten _ -> MovePhase.FAILED;
+      case MoveEvent.DataMoved _ when state.outstanding().size() > 1 -> MovePhase.COPYING;
+      case MoveEvent.DataMoved _ when state.spec().drain() != null -> MovePhase.DRAINING;
       case MoveAbandoned _ when state.phase().isBeforeSwitch() -> MovePhase.DISCARDING;
-      case MoveAbandoned _ ->
-          state.phase() == MovePhase.TIDYING ? MovePhase.TIDYING : MovePhase.FAILED;
+      case MoveEvent.DataMoved _,
+          MoveEvent.DrainBegun _,
+          MoveEvent.CopyDiscarded _,
+          MoveAbandoned _ ->
+          MovePhase.TIDYING;
+      case MoveEvent.MoveForgotten _ -> MovePhase.FAILED;
     };
   }
 }

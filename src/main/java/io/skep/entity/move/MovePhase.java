@@ -2,7 +2,7 @@ package io.skep.entity.move;
 
 import java.util.Locale;
 
-/** Where a move is. The first four are those of each of its parts. */
+/** Where a move is. The first three are those of each of its parts. */
 public enum MovePhase {
   /** The volumes are copied while their tasks run. */
   COPYING,
@@ -10,12 +10,12 @@ public enum MovePhase {
   STOPPING,
   /** The new node gives its copy the real names. The old node's copy still counts. */
   SWITCHING,
-  /** The new node's copy counts, and the old node sets its own aside. */
-  TIDYING,
   /** All parts have moved, and the node is to be drained. */
   DRAINING,
   /** The present part was given up, and the new node deletes its copy. */
   DISCARDING,
+  /** Nothing is left but for the old node to set copies aside. */
+  TIDYING,
   DONE,
   FAILED;
 

@@ -14,6 +14,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.scheduler.MoveTargets;
 import io.skep.scheduler.TaskGroup;
 import io.skep.state.Moves;
@@ -204,6 +205,19 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   /** Returns the names of the slots, sorted. */
   public List<String> slotNames() {
     return uses.stream().map(Use::slotName).distinct().sorted().toList();
+  }
+
+  /** Returns the slots to name to people: those that have tasks, unless none has. */
+  public static List<String> shown(SwarmView view, List<Use> uses) {
+    List<Use> filled =
+        uses.stream()
+            .filter(
+                use ->
+                    tasks(view, use.service(), use.slot())
+                        .anyMatch(task -> task.desired() != TaskState.REMOVE))
+            .toList();
+    return (filled.isEmpty() ? uses : filled)
+        .stream().map(Use::slotName).distinct().sorted().toList();
   }
 
   /** Returns the names of the volumes, sorted. */

@@ -38,19 +38,22 @@ public final class MovePlan {
   /**
    * What becomes of a group.
    *
+   * @param slots its slots, as they are named to people
    * @param paths those of the host that its tasks mount, which are not copied
    * @param part null if it cannot move
    * @param refusal why not; empty if it can
    * @param sizes the bytes of each volume
    * @param free the bytes that the new node has left afterwards
+   * @param replaces the volumes of which that node has another copy, which is set aside
    */
   public record Entry(
-      DataGroup group,
+      List<String> slots,
       List<String> paths,
       @Nullable Part part,
       String refusal,
       Map<String, Long> sizes,
-      long free) {}
+      long free,
+      List<String> replaces) {}
 
   private final SwarmView view;
   private final NodeId from;
@@ -121,7 +124,7 @@ public final class MovePlan {
         .forEach(name -> source.volume(name).ifPresent(it -> sizes.put(name, it.bytes())));
     Optional<String> held = tie(group).or(() -> obstacle(group, group.written(), source));
     if (held.isPresent()) {
-      return new Entry(group, group.paths(view), null, held.get(), sizes, 0);
+      return refused(group, held.get(), sizes);
     }
     List<String> reasons = new ArrayList<>();
     for (NodeId node : others().toList()) {
@@ -144,19 +147,26 @@ public final class MovePlan {
           files.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
           sizes.keySet().retainAll(part.volumes());
           long free = target.freeBytes() - bytes.merge(node, part.bytes(), Long::sum);
-          return new Entry(group, group.paths(view), part, "", sizes, free);
+          return new Entry(
+              DataGroup.shown(view, uses),
+              group.paths(view),
+              part,
+              "",
+              sizes,
+              free,
+              part.volumes().stream().filter(name -> !isEmpty(target, name)).toList());
         }
       }
       refusal.ifPresent(why -> reasons.add(host(node).hostname() + ": " + why));
     }
     String why = String.join("; ", reasons.subList(0, Math.min(reasons.size(), NAMED)));
+    return refused(
+        group, why.isEmpty() ? "there is no other node" : "no node fits (" + why + ")", sizes);
+  }
+
+  private Entry refused(DataGroup group, String why, Map<String, Long> sizes) {
     return new Entry(
-        group,
-        group.paths(view),
-        null,
-        why.isEmpty() ? "there is no other node" : "no node fits (" + why + ")",
-        sizes,
-        0);
+        DataGroup.shown(view, group.uses()), group.paths(view), null, why, sizes, 0, List.of());
   }
 
   private Optional<String> tie(DataGroup group) {

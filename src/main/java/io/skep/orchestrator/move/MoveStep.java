@@ -18,8 +18,8 @@ public sealed interface MoveStep {
   /** Has this node give its copy the real names. */
   record Adopt(NodeId node) implements MoveStep {}
 
-  /** Has this node keep its copy under other names. */
-  record SetAside(NodeId node) implements MoveStep {}
+  /** Has this node keep its copy of a part under other names. */
+  record SetAside(NodeId node, int part) implements MoveStep {}
 
   /** Has this node delete its copy. */
   record Discard(NodeId node) implements MoveStep {}

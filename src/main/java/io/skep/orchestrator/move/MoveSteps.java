@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -55,10 +54,26 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return entry.value();
   }
 
-  /** Returns the name by which the nodes know the present part, and which its copies bear. */
+  /** Returns the name by which the nodes know the present part. */
   public String name() {
+    return name(move().part());
+  }
+
+  /** Returns the name by which the nodes know a part, and which its copies bear. */
+  public String name(int part) {
     String printed = id.value().substring(0, Math.min(id.value().length(), 12));
-    return move().part() == 0 ? printed : printed + "p" + move().part();
+    return part == 0 ? printed : printed + "p" + part;
+  }
+
+  /**
+   * Returns an order that is due beside the next step, and that does not hold it up if it fails.
+   */
+  public Optional<MoveStep.SetAside> tidying() {
+    return move().untidy().stream()
+        .filter(_ -> !move().phase().stopsTasks())
+        .findFirst()
+        .flatMap(
+            part -> present(move().spec().from()).map(node -> new MoveStep.SetAside(node, part)));
   }
 
   /** Returns the step that is due. */
@@ -69,8 +84,11 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
       case STOPPING -> lost().or(this::stillRuns).orElse(new MoveStep.Copy(true));
       case SWITCHING ->
           lost(move().present().to()).orElse(new MoveStep.Adopt(move().present().to().id()));
-      case TIDYING -> tidy(from, "set its copy aside", MoveStep.SetAside::new);
-      case DISCARDING -> tidy(move().present().to(), "delete its copy", MoveStep.Discard::new);
+      case TIDYING -> tidying().<MoveStep>map(it -> it).orElse(away(from, "set its copy aside"));
+      case DISCARDING ->
+          present(move().present().to())
+              .<MoveStep>map(MoveStep.Discard::new)
+              .orElse(away(move().present().to(), "delete its copy"));
       case DRAINING -> drain(from);
       case DONE, FAILED -> new MoveStep.Wait("");
     };
@@ -96,8 +114,9 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     MovePhase phase = move().phase();
     Duration patience =
         (phase.stopsTasks() ? WHILE_STOPPED : WHILE_RUNNING).dividedBy(lasting ? 10 : 1);
-    boolean holdsUp = phase.isBeforeSwitch() || (phase == MovePhase.TIDYING && hasMore());
-    return holdsUp && failingFor.compareTo(patience) >= 0 ? abandon(why) : new MoveStep.Wait(why);
+    return phase.isBeforeSwitch() && failingFor.compareTo(patience) >= 0
+        ? abandon(why)
+        : new MoveStep.Wait(why);
   }
 
   /** Returns the event by which the present part has moved. */
@@ -105,11 +124,6 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     Part part = move().present();
     return new MoveEvent.DataMoved(
         move().part(), part.volumes(), move().spec().from(), part.to(), replaced);
-  }
-
-  private boolean hasMore() {
-    return move().problem().isEmpty()
-        && (!move().outstanding().isEmpty() || move().spec().drain() != null);
   }
 
   /** Returns the slots of a part that has moved whose tasks do not run yet, each with its state. */
@@ -139,24 +153,24 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         : Optional.empty();
   }
 
-  /** The host may be away for long, or join again; nothing else of the move waits for it. */
-  private MoveStep tidy(Host host, String work, Function<NodeId, MoveStep> order) {
-    Optional<NodeId> node =
-        Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
-    if (node.isPresent()) {
-      return order.apply(node.get());
-    }
-    return hasMore()
-        ? abandon(host.hostname() + " is down")
-        : new MoveStep.Wait(
-            "%s is away; it will %s when it is back".formatted(host.hostname(), work));
+  /** The host may be away for long, or join again. */
+  private Optional<NodeId> present(Host host) {
+    return Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
   }
 
-  /** A stop would fail an update or a job, so the move waits for their end. */
+  private static MoveStep away(Host host, String work) {
+    return new MoveStep.Wait(
+        "%s is away; it will %s when it is back".formatted(host.hostname(), work));
+  }
+
+  /**
+   * A stop would fail an update or a job, so the move waits for their end. An update whose task
+   * waits for this move has nothing to stop.
+   */
   private Optional<MoveStep> busy() {
     for (Use use : move().present().uses()) {
       Service service = DataGroup.service(view, use.service()).orElse(null);
-      if (service != null && isChanging(service)) {
+      if (service != null && isChanging(service) && users().findAny().isPresent()) {
         return Optional.of(new MoveStep.Wait(service.name() + " is being updated"));
       }
     }

@@ -154,6 +154,10 @@ components:
           description: their bind mounts, which are not copied
         to: { $ref: "#/components/schemas/MoveNode" }
         freeAfter: { type: integer, description: the bytes that the new node has left afterwards }
+        replaces:
+          type: array
+          items: { type: string }
+          description: the volumes of which the new node has another copy, which is set aside
         refusal: { type: string, description: why they cannot move; there is no `to` then }
     DataMove:
       type: object
@@ -165,8 +169,8 @@ components:
         from: { $ref: "#/components/schemas/MoveNode" }
         phase:
           type: string
-          enum: [copying, stopping, switching, tidying, draining, discarding, done, failed]
-          description: the first four are those of the present part
+          enum: [copying, stopping, switching, draining, discarding, tidying, done, failed]
+          description: the first three are those of the present part
         part: { type: integer, description: "the number of the present part, from 0" }
         parts: { type: array, items: { $ref: "#/components/schemas/MovePart" } }
         drain: { type: boolean, description: whether the node is drained at the end }
@@ -192,6 +196,10 @@ components:
           type: array
           items: { type: string }
           description: the volumes in which the old node keeps its copy
+        replaced:
+          type: array
+          items: { type: string }
+          description: the volumes in which the new node keeps what it had before
         notRunning:
           type: object
           additionalProperties: { type: string }
