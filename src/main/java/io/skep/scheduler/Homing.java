@@ -120,6 +120,13 @@ record Homing(
     Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
     Optional<String> exclusion =
         node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
+    Optional<NodeInfo> left = exclusion.flatMap(_ -> movedFrom(home, node, pipeline));
+    if (left.isPresent()) {
+      // As after a rollback: the spec is from when the data were there.
+      String advice = "they have moved from %s; allow %s, or move them back with skep data move";
+      String words = advice.formatted(left.get().facts().hostname(), home.hostname());
+      return new Wait(node.id(), waiting(home, exclusion.get()) + words, null);
+    }
     if (exclusion.isPresent()) {
       return ruledOut(service, policy, home, exclusion.get());
     }
@@ -156,6 +163,16 @@ record Homing(
     }
     String stop = "waiting for the previous task to stop on " + home.hostname();
     return new Wait(node.id(), stopping ? stop : TaskStatus.NEEDS_ROOM, null);
+  }
+
+  /** Returns a node that the spec allows in place of the home, and that a move has emptied. */
+  private Optional<NodeInfo> movedFrom(Home home, NodeInfo present, Pipeline pipeline) {
+    return home.movedFrom().isEmpty() || pipeline.exclusion(present).isEmpty()
+        ? Optional.empty()
+        : nodes.values().stream()
+            .filter(node -> home.movedFrom().contains(node.facts().hostname()))
+            .filter(node -> pipeline.exclusion(node).isEmpty())
+            .findFirst();
   }
 
   /** Returns the volumes that the task lacks on this node. */

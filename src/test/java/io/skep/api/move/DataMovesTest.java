@@ -157,6 +157,29 @@ final class DataMovesTest {
   }
 
   @Test
+  void aSpecFromBeforeTheMoveWaitsForTheDataToComeBack() throws IOException {
+    write("a", "orders", "one");
+    serve("till", "orders");
+    manager.skep("data", "move", "till", "--yes").orThrow();
+
+    JsonNode service = manager.get("/services/till");
+    ObjectNode spec = service.path("Spec").deepCopy();
+    spec.withObject("/Labels").put("io.skep.data.move", "1s");
+    spec.withArray("/TaskTemplate/Placement/Constraints").add("node.id==" + ids.get("a"));
+    manager.post("/services/till/update?version=" + service.at("/Version/Index"), spec.toString());
+    await()
+        .atMost(LocalDaemon.SOON)
+        .until(
+            () ->
+                manager.get("/tasks").toString().contains("move them back")
+                    && nodesOf("till").isEmpty());
+    manager.skep("data", "move", "till", "--yes").orThrow();
+
+    assertThat(nodesOf("till")).containsExactly(ids.get("a"));
+    assertThat(file("a", "orders")).hasContent("one");
+  }
+
+  @Test
   void aDrainWaitsForTheDataAndRefusesIfSomeCannotMove() throws IOException {
     write("a", "rows", "mine");
     write("a", "taken", "mine");
