@@ -14,6 +14,7 @@ import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.image.PinnedImage;
+import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -127,7 +128,12 @@ final class TaskSteps {
 
   /** Answers what the host has. */
   CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
-    return calls.run(settings.call(), () -> new AgentAnswer.Found(engine.inventory(query, node)));
+    return calls.run(
+        settings.call(),
+        () -> {
+          Inventory found = engine.inventory(query, node);
+          return new AgentAnswer.Found(moved == null ? found : moved.without(found));
+        });
   }
 
   /** Stops or starts a container of a Compose project. Its grace period is not known here. */

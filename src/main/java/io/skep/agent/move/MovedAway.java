@@ -4,14 +4,18 @@ import io.skep.agent.copy.Trees;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.files.AtomicFile;
+import io.skep.model.inventory.Inventory;
 import io.skep.model.json.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +57,7 @@ public final class MovedAway {
     try {
       Path folder = engine.volumes().folder();
       for (Map.Entry<String, String> mark : read(folder).entrySet()) {
-        Path data = HostVolumes.data(folder, mark.getKey());
-        if (expects.test(mark.getKey()) && (Files.notExists(data) || Trees.isEmpty(data))) {
+        if (expects.test(mark.getKey()) && isEmpty(folder, mark.getKey())) {
           return Optional.of(
               ("waiting for volume %s, which has moved from this host to %s, though the swarm does"
                       + " not know that; see \"After a restore\" in docs/volumes.md")
@@ -71,6 +74,39 @@ public final class MovedAway {
       return Optional.of("waiting for the list of volumes that have moved: " + e.getMessage());
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns an inventory without the empty volumes that moves have left, which a plan must not
+   * choose.
+   */
+  public Inventory without(Inventory found) {
+    List<Inventory.Volume> kept = new ArrayList<>(found.volumes());
+    if (!kept.isEmpty()) {
+      try {
+        Path folder = engine.volumes().folder();
+        Set<String> gone = read(folder).keySet();
+        for (Inventory.Volume volume : found.volumes()) {
+          if (gone.contains(volume.name()) && isEmpty(folder, volume.name())) {
+            kept.remove(volume);
+          }
+        }
+      } catch (EngineException e) {
+        if (e.isTemporary()) {
+          throw e;
+        }
+      } catch (IOException e) {
+        throw EngineException.refused(
+            "cannot read the list of volumes that have moved: " + e.getMessage());
+      }
+    }
+    return new Inventory(
+        kept, found.paths(), found.containers(), found.listeners(), found.networks());
+  }
+
+  private static boolean isEmpty(Path folder, String volume) throws IOException {
+    Path data = HostVolumes.data(folder, volume);
+    return Files.notExists(data) || Trees.isEmpty(data);
   }
 
   synchronized void note(Path folder, String volume, String host) throws IOException {

@@ -13,6 +13,7 @@ import io.skep.agent.engine.IdMap;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.files.Directories;
+import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AssignedTask;
@@ -261,7 +262,12 @@ class VolumeMovesTest {
       later.setAside("m2", 13, "db");
       engineA.volumes().create("db", Map.of(), Map.of());
       assertThat(expecting.get()).isPresent();
+      Inventory found =
+          new Inventory(
+              List.of(new Inventory.Volume("db", false, "")), List.of(), List.of(), List.of());
+      assertThat(later.movedAway().without(found).volumes()).isEmpty();
       write(a, "db", "copied back by hand");
+      assertThat(later.movedAway().without(found)).isEqualTo(found);
       assertThat(expecting.get()).isEmpty();
     }
   }
