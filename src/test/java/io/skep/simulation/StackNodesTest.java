@@ -16,6 +16,7 @@ import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
 import io.skep.testbed.LocalDaemon;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.AbstractStringAssert;
@@ -97,6 +98,21 @@ final class StackNodesTest {
                     "web", VOLUME.replace("}", ", read_only: true}"), "deploy: {replicas: 2}")));
     assertThat(bench.hostsOf("db")).containsExactly("n3");
     assertThat(bench.hostsOf("web")).containsExactly("n3", "n3");
+  }
+
+  @Test
+  void aStackThatIsDeployedAgainKeepsItsFurtherReplicasWithItsVolume() {
+    String files = service("db", VOLUME, "deploy: {replicas: 2}");
+    bench.stacks.deploy(bench.plan(files));
+    String host = bench.hostsOf("db").getFirst();
+    bench.on(host).has("s_data");
+    bench.stacks.remove("db");
+    bench.stacks.swarm.run(Duration.ofMinutes(1));
+
+    bench.stacks.deploy(bench.plan(files));
+    bench.stacks.deploy(bench.plan(files.replace("replicas: 2", "replicas: 4")));
+
+    assertThat(bench.hostsOf("db")).containsExactly(host, host, host, host);
   }
 
   @Test

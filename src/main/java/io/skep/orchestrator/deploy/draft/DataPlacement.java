@@ -44,7 +44,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
             .ifPresent(
                 host ->
                     movers.stream()
-                        .filter(step -> fixed(step).isEmpty())
+                        .filter(step -> fixed(step).isEmpty() || isBack(step, group))
                         .forEach(step -> hosts.put(step.name(), host)));
       }
     }
@@ -268,6 +268,15 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     return homes.isEmpty()
         ? union(DataHosts.of(spec).values().stream().distinct().map(nodes::named))
         : homes;
+  }
+
+  /** Whether it was removed and returns to its homes, which its further slots would not share. */
+  private boolean isBack(ServiceStep step, List<ServiceStep> group) {
+    return step.action() == ServiceStep.Action.CREATE
+        && plan.isCompose()
+        && !isChosen(List.of(step))
+        && !isSpread(group)
+        && sharesOrBinds(group, data().local(step).toList());
   }
 
   private boolean isChosen(List<ServiceStep> movers) {
