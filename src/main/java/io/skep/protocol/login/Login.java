@@ -53,7 +53,7 @@ public record Login(
     return (username + password + identityToken + registryToken).isEmpty();
   }
 
-  /** Whether it may go to the registry of this image: it names that one, or no host at all. */
+  /** Whether it is meant for the registry of this image: it names that one, or no host at all. */
   public boolean isFor(String image) {
     String host = DockerConfig.host(server.toLowerCase(Locale.ROOT));
     return isEmpty()

@@ -22,7 +22,7 @@ public final class LoginChoice {
             .filter(each -> !each.equals(wanted))
             .filter(each -> !Login.of(each).isEmpty() && Login.of(each).isFor(image))
             .toList();
-    boolean isNone = Login.of(wanted).isEmpty() || !Login.of(wanted).isFor(image);
+    boolean isNone = Login.of(wanted).isEmpty();
     if (usable.isEmpty() || (!isNone && registry.apply(wanted) != Verdict.REFUSED)) {
       return wanted;
     }

@@ -54,20 +54,20 @@ public final class NodeLogins {
   /**
    * Makes a request with one login after the other, until the registry does not refuse one. Blocks.
    *
-   * @param stored the service's login; empty for none. It goes to no registry but its own.
+   * @param stored the service's login; empty for none. As in Docker Swarm, it is tried whichever
+   *     registry it names.
    */
   public <T> Tried<T> trying(
       String image, String stored, Attempt<T> attempt, Predicate<T> isRefusal)
       throws InterruptedException {
     Login login = Login.of(stored);
-    String first = login.isFor(image) ? stored : "";
     Tried<T> tried =
         covers(image)
-            ? withOwn(image, first, attempt, isRefusal)
-            : new Tried<>(attempt.with(first), "");
-    String withheld = login.isFor(image) ? "" : " (the stored login is for another registry)";
+            ? withOwn(image, stored, attempt, isRefusal)
+            : new Tried<>(attempt.with(stored), "");
+    String foreign = login.isFor(image) ? "" : " (the stored login is for another registry)";
     return new Tried<>(
-        tried.result(), isRefusal.test(tried.result()) ? withheld + tried.remark() : "");
+        tried.result(), isRefusal.test(tried.result()) ? foreign + tried.remark() : "");
   }
 
   private <T> Tried<T> withOwn(
