@@ -216,6 +216,7 @@ final class DeployTest {
           .contains("needs no change");
       started.skep("deploy", "-c", file, "app").orThrow();
       assertThat(image.get()).contains("@sha256:").isNotEqualTo(first);
+      docker.ok("service", "scale", "--detach", "app_web=2");
       started.skep("undo", "--yes", "--stack", "app").orThrow();
       assertThat(image.get()).isEqualTo(first);
     }

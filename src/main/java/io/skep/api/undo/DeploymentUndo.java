@@ -51,7 +51,9 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
             id ->
                 stacks
                     .newest(
-                        stack, stacks::changesSomething, requireNonNull(all.all().get(id)).index())
+                        stack,
+                        command -> stacks.changesSomething(command) && !stacks.onlyScales(command),
+                        requireNonNull(all.all().get(id)).index())
                     .isEmpty())
         .flatMap(id -> withId(id.value()));
   }

@@ -6,6 +6,7 @@ import io.skep.audit.history.EventSight;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.undo.StackCommand;
 import io.skep.audit.undo.StackRequest;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,6 +59,20 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
     return command.requests().stream()
         .map(request -> history.after(request.index() - 1, 1).getFirst())
         .anyMatch(event -> !StackRequest.specIn(event).equals(lastSpec(event)));
+  }
+
+  /**
+   * Whether each of its requests has only scaled a service, as {@code docker service scale} does.
+   */
+  boolean onlyScales(StackCommand command) {
+    return command.requests().stream()
+        .map(request -> history.after(request.index() - 1, 1).getFirst())
+        .allMatch(
+            event ->
+                StackRequest.specIn(event).orElse(null) instanceof ServiceSpec next
+                    && lastSpec(event).orElse(null) instanceof ServiceSpec before
+                    && !before.equals(next)
+                    && before.withMode(next.mode()).equals(next));
   }
 
   /** Whether no earlier request can belong to the same command as those that were found. */
