@@ -85,7 +85,7 @@ final class TransferEnd implements Link {
 
   private void fail(Throwable why) {
     if (failure.compareAndSet(null, why)) {
-      LOG.warn("the transfer of {} has failed: {}", order.cargo().place(), why.toString());
+      LOG.warn("the transfer of {} has failed: {}", order.cargo(), why.toString());
     }
   }
 
