@@ -129,14 +129,19 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   }
 
   /**
-   * Whether a build was deployed before the pinned image was made. It is then left over from an
-   * earlier release, and only looks like the newest because the manager that built that is away.
+   * Whether a build is from before the pinned image was made, and only looks like the newest
+   * because the manager that built that one has lost it. While a manager is away, the time at which
+   * the nodes got the pinned image counts too, as a cached or reproducible build has an earlier
+   * date.
    */
   boolean isEarlier(Build build, PinnedImage pinned) {
-    return build.image().kept()
-        && facts.found().keySet().stream()
-            .flatMap(node -> facts.on(node, pinned.tag()).stream())
-            .anyMatch(present -> build.image().chosen() < present.created());
+    boolean isAway = managers().anyMatch(node -> !facts.found().containsKey(node));
+    return facts.found().keySet().stream()
+        .flatMap(node -> facts.on(node, pinned.tag()).stream())
+        .mapToLong(present -> Math.max(present.created(), isAway ? present.chosen() : 0))
+        .min()
+        .stream()
+        .anyMatch(since -> build.image().chosen() < since);
   }
 
   /** Returns the platforms of the eligible nodes if the build suits none of them; else nothing. */
