@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,9 @@ final class BuildBench {
 
   /** What the registry tells the nodes; null for what it has told the client. */
   @Nullable String toNodes;
+
+  /** What it tells single nodes instead. */
+  final Map<NodeId, String> toNode = new HashMap<>();
 
   String builder = "";
   KeptImages kept = KeptImages.NONE;
@@ -79,12 +81,17 @@ final class BuildBench {
             new ImageHints(built, builder, buildable, refusals, resolves),
             _ -> reach,
             new ImageFacts(found, Map.of()));
-    Map<String, List<String>> heard = new HashMap<>();
+    Map<String, List<ImageFacts.Said>> heard = new HashMap<>();
     lookups.clear();
     lookups.addAll(known.lookups());
     if (toNodes != null) {
       lookups.forEach(
-          lookup -> heard.put(lookup.service(), List.of(Objects.requireNonNull(toNodes))));
+          lookup ->
+              heard.put(
+                  lookup.service(),
+                  lookup.nodes().stream()
+                      .map(node -> new ImageFacts.Said(node, toNode.getOrDefault(node, toNodes)))
+                      .toList()));
     }
     return known.knowing(new ImageFacts(found, heard));
   }

@@ -121,6 +121,30 @@ final class ImageChoiceTest {
   }
 
   @Test
+  void oneNodeWithALoginOfItsOwnDoesNotSpeakForTheOthers() {
+    runFromTheRegistry();
+    bench.refusals.put("registry.test/app:9", LOGIN);
+    bench.toNodes = LOGIN;
+    bench.toNode.put(bench.stacks.node("n3"), "");
+
+    assertThat(refusal(NEXT)).contains("only some nodes can pull", "refuses n1, n2");
+  }
+
+  @Test
+  void anOldBuildThatWasNeverDeployedIsNoReleaseWhileTheBuilderIsAway() {
+    bench.build("m2", ONE);
+    bench.build("m1", TWO);
+    bench.stacks.deploy(bench.stacks.draft(SHOP));
+    FoundImage built = bench.found.remove(bench.stacks.node("m1")).getFirst();
+    bench.put(
+        "n1",
+        new FoundImage(
+            TWO.tag(), TWO.id(), built.platform(), 0, built.tagged(), false, true, List.of()));
+
+    assertThat(warnings(SHOP)).contains("it keeps its image, as shop:latest on m2 is older");
+  }
+
+  @Test
   void aClientThatHasNotAskedHasTheNodesAsk() {
     bench.refusals.clear();
     bench.build("m1", ONE);

@@ -67,13 +67,15 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
         .ask(all)
         .thenApply(
             answers -> {
-              Map<String, List<String>> heard = new HashMap<>();
+              Map<String, List<ImageFacts.Said>> heard = new HashMap<>();
               byService.forEach(
                   (service, asked) -> {
                     for (Asked each : answers.isEmpty() ? List.<Asked>of() : asked) {
                       if (answers.get(all.indexOf(each))
                           instanceof AgentAnswer.RegistrySaid(String error)) {
-                        heard.computeIfAbsent(service, _ -> new ArrayList<>()).add(error);
+                        heard
+                            .computeIfAbsent(service, _ -> new ArrayList<>())
+                            .add(new ImageFacts.Said(each.node(), error));
                       }
                     }
                   });

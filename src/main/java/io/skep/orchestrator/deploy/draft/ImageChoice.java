@@ -46,6 +46,14 @@ final class ImageChoice {
         image.shunsRegistry()
             ? name + " is not pulled"
             : registry.reason(name, !image.login().isEmpty());
+    if (!image.shunsRegistry() && registry.kind() == Kind.HAS_IT && !image.shutOut().isEmpty()) {
+      remarks.refuseIf(
+          changes && !image.hasName() && !image.tasksNodes().isEmpty(),
+          image.service(),
+          "only some nodes can pull %s: its registry refuses %s; run docker login, and deploy with --with-registry-auth"
+              .formatted(name, image.nodes.names(image.shutOut())));
+      return Optional.empty();
+    }
     if (!image.shunsRegistry() && registry.kind() == Kind.HAS_IT) {
       image
           .heardByClient()
@@ -135,7 +143,7 @@ final class ImageChoice {
     if (before != null && !isFresh && image.builds().isEarlier(build, before.image())) {
       remarks.warn(
           image.service(),
-          "it keeps its image, as %s on %s is an earlier release; to deploy that, tag it again there"
+          "it keeps its image, as %s on %s is older; to deploy that, tag it again there"
               .formatted(name, host));
       return before;
     }

@@ -3,8 +3,8 @@ package io.skep.orchestrator.deploy.draft;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.PullFailure;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What is known of an image in its registry.
@@ -44,8 +44,9 @@ record RegistryVerdict(Kind kind, String words) {
   }
 
   /** Returns the best of what several nodes have heard; an empty text is a success. */
-  static Optional<RegistryVerdict> best(List<String> answers) {
-    return answers.stream()
+  static Optional<RegistryVerdict> best(Stream<ImageFacts.Said> answers) {
+    return answers
+        .map(ImageFacts.Said::error)
         .map(error -> error.isEmpty() ? HAS_IT : of(error))
         .min(Comparator.comparing(RegistryVerdict::kind));
   }

@@ -143,9 +143,24 @@ final class ServiceImage {
   }
 
   RegistryVerdict registry() {
-    return RegistryVerdict.best(stack.facts().registries().getOrDefault(service(), List.of()))
-        .or(this::heardByClient)
-        .orElse(RegistryVerdict.UNKNOWN);
+    return RegistryVerdict.best(answers()).or(this::heardByClient).orElse(RegistryVerdict.UNKNOWN);
+  }
+
+  private Stream<ImageFacts.Said> answers() {
+    return stack.facts().registries().getOrDefault(service(), List.of()).stream();
+  }
+
+  /**
+   * Returns the nodes of the service that lack the image, and whose logins the registry refuses.
+   */
+  List<NodeId> shutOut() {
+    return builds().lacking(builds().eligible()).stream()
+        .filter(
+            node ->
+                RegistryVerdict.best(answers().filter(said -> said.node().equals(node)))
+                    .filter(RegistryVerdict::refuses)
+                    .isPresent())
+        .toList();
   }
 
   /** Whether there is anything to decide. */
