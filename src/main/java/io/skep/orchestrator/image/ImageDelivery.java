@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.Placement;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Platform;
@@ -38,7 +39,8 @@ public final class ImageDelivery {
   private static final int MOST_SILENCES = 15;
 
   /**
-   * The same for a node that is not ready. No task lands there, so it is passed over in the end.
+   * The same for a node that is not ready, or has no engine. No task lands there, so it is passed
+   * over in the end.
    */
   private static final int MOST_ABSENCES = 4;
 
@@ -200,7 +202,9 @@ public final class ImageDelivery {
   }
 
   private boolean isAway(SwarmView view, NodeId id) {
-    return !node(view, id).isReady() && silences.getOrDefault(id, 0) >= MOST_ABSENCES;
+    Node node = node(view, id);
+    return (!node.isReady() || node.condition(NodeCondition.Type.ENGINE_UNAVAILABLE).isPresent())
+        && silences.getOrDefault(id, 0) >= MOST_ABSENCES;
   }
 
   private static Step ask(Stream<NodeId> nodes) {
