@@ -62,15 +62,16 @@ public final class ImageBuilder {
    * at a time, as it may start from another.
    *
    * @param toEngine gives a process the variables that lead it to the engine
+   * @param built gets the name of each image right after its build
    * @throws CommandFailed if a build fails
    */
-  public void build(Consumer<ProcessBuilder> toEngine) {
+  public void build(Consumer<ProcessBuilder> toEngine, Consumer<String> built) {
     try {
       ObjectNode model = builds.ordered();
       if (compose.isEmpty()) {
-        withDocker(model, toEngine);
+        withDocker(model, toEngine, built);
       } else {
-        withCompose(model, toEngine);
+        withCompose(model, toEngine, built);
       }
     } catch (IOException e) {
       throw new CommandFailed(PlainText.line(String.valueOf(e.getMessage())));
@@ -78,7 +79,9 @@ public final class ImageBuilder {
   }
 
   /** The user's own files may be a pipe, or a stack file that Compose refuses. */
-  private void withCompose(ObjectNode model, Consumer<ProcessBuilder> toEngine) throws IOException {
+  private void withCompose(
+      ObjectNode model, Consumer<ProcessBuilder> toEngine, Consumer<String> built)
+      throws IOException {
     Path folder = Files.createTempDirectory("skep-build");
     folder.toFile().deleteOnExit();
     try {
@@ -90,13 +93,16 @@ public final class ImageBuilder {
         command.add("--project-directory=" + folder);
         command.addAll(List.of("--file=" + file, "build", "--", service.getKey()));
         run(service.getKey(), command, toEngine);
+        built.accept(service.getValue().path("image").asText());
       }
     } finally {
       Directories.delete(folder);
     }
   }
 
-  private void withDocker(ObjectNode model, Consumer<ProcessBuilder> toEngine) throws IOException {
+  private void withDocker(
+      ObjectNode model, Consumer<ProcessBuilder> toEngine, Consumer<String> built)
+      throws IOException {
     String docker =
         shell
             .find("docker")
@@ -106,6 +112,7 @@ public final class ImageBuilder {
           service.getKey(),
           DockerBuild.command(docker, service.getKey(), service.getValue()),
           toEngine);
+      built.accept(service.getValue().path("image").asText());
     }
   }
 

@@ -111,7 +111,10 @@ public final class DeployCommand implements Callable<Integer> {
         spec,
         api,
         reveal,
-        new RolloutOptions.Target(stack, "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy"),
+        new RolloutOptions.Target(
+            stack,
+            "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
+            builds::requireOwnImages),
         body,
         dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
   }
@@ -166,6 +169,9 @@ public final class DeployCommand implements Callable<Integer> {
     }
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
+    }
+    if (!build) {
+      builds.requireNoOtherBuild(files.builder().images());
     }
     Set<String> local = build ? files.builder().images() : files.builder().unnamedImages();
     if (!local.isEmpty()) {

@@ -51,8 +51,17 @@ public final class RolloutOptions {
       description = "wait until another deployment of the stack has ended, at most for --timeout")
   boolean waits;
 
-  /** The stack, and the route that starts its deployment. */
-  public record Target(String stack, String path) {}
+  /**
+   * The stack, and the route that starts its deployment.
+   *
+   * @param planned runs after each plan, and may refuse it by throwing {@link CommandFailed}
+   */
+  public record Target(String stack, String path, Runnable planned) {
+    /** One that takes every plan. */
+    public Target(String stack, String path) {
+      this(stack, path, () -> {});
+    }
+  }
 
   /** What follows the plan. */
   public enum Consent {
@@ -92,6 +101,7 @@ public final class RolloutOptions {
           body.remove("plan");
           JsonNode plan = client.post(reveal.in(target.path() + "?dryRun=true"), body);
           result.remove("blockedBy");
+          target.planned().run();
           return carryOut(client, out, target.path(), body, consent, result.set("plan", plan));
         } catch (CommandFailed failure) {
           awaitTurn(failure, out, result, end);

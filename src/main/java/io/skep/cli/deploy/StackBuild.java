@@ -12,18 +12,24 @@ import io.skep.model.UrlText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The build of a stack's images on the engine of the manager that the command talks to. */
 final class StackBuild implements AutoCloseable {
+  private static final String SPARE = "skep-before-build";
+
   private final ApiClientOptions api;
   private final boolean isDryRun;
   private final Consumer<String> warn;
 
   /** The ID that each name had before; empty for a new name. */
   private final Map<String, String> before = new TreeMap<>();
+
+  /** The ID that each name had right after its build. */
+  private final Map<String, String> built = new TreeMap<>();
 
   private boolean isComplete;
 
@@ -43,7 +49,8 @@ final class StackBuild implements AutoCloseable {
         if (!image.matches("\\w[\\w./:-]*")) {
           throw new CommandFailed("image: " + image + " (expected with build: a name and a tag)");
         }
-        String id = id(client, image);
+        String left = id(client, spare(image)); // by a build that was interrupted
+        String id = left.isEmpty() ? id(client, image) : left;
         if (!id.isEmpty()) {
           tag(client, id, spare(image));
         }
@@ -51,7 +58,7 @@ final class StackBuild implements AutoCloseable {
       }
     }
     try (DockerEnvironment docker = new DockerEnvironment(api.endpoint(), Map.of())) {
-      builder.build(docker::applyTo);
+      builder.build(docker::applyTo, image -> built.put(image, id(image)));
     } catch (IOException e) {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
@@ -60,6 +67,44 @@ final class StackBuild implements AutoCloseable {
       close(); // Users often end the command while it follows the deployment.
     }
     return node;
+  }
+
+  /** Fails if a name has gone to another image since its build, as the plan goes by the names. */
+  void requireOwnImages() {
+    built.forEach(
+        (image, id) -> {
+          if (!id(image).equals(id)) {
+            throw new CommandFailed(
+                "nothing was changed: another build has replaced the image "
+                    + image
+                    + " meanwhile; deploy again, or give each stack a name of its own for it");
+          }
+        });
+  }
+
+  /** Fails if only some of these images may be new, as a build is under way or was interrupted. */
+  void requireNoOtherBuild(Set<String> images) {
+    if (images.isEmpty()) {
+      return;
+    }
+    String spares;
+    try (ApiClient client = api.connect()) {
+      spares =
+          client
+              .get(
+                  "/images/json?filters="
+                      + UrlText.encode("{\"reference\":{\"" + SPARE + "\":true}}"))
+              .toString();
+    } catch (CommandFailed unknown) {
+      return; // One who may not list images cannot build either.
+    }
+    for (String image : images) {
+      if (spares.contains(spare(image))) {
+        throw new CommandFailed(
+            "nothing was changed: a build of %s is under way or was interrupted; deploy with --build, or remove the tag %s to deploy the images as they are"
+                .formatted(image, spare(image)));
+      }
+    }
   }
 
   /** The tools would hide a refusal. A GET needs the same right as a build, and starts none. */
@@ -94,6 +139,12 @@ final class StackBuild implements AutoCloseable {
     return swarm.path("NodeID").asText();
   }
 
+  private String id(String image) {
+    try (ApiClient client = api.connect()) {
+      return id(client, image);
+    }
+  }
+
   private static String id(ApiClient client, String image) {
     try {
       return client.get("/images/" + image + "/json").path("Id").asText();
@@ -107,7 +158,7 @@ final class StackBuild implements AutoCloseable {
 
   /** A second name for the earlier image, which the containerd store would drop with its last. */
   private static String spare(String image) {
-    return "skep-before-build:" + UUID.nameUUIDFromBytes(image.getBytes(StandardCharsets.UTF_8));
+    return SPARE + ":" + UUID.nameUUIDFromBytes(image.getBytes(StandardCharsets.UTF_8));
   }
 
   private static void tag(ApiClient client, String image, String name) {
