@@ -25,8 +25,10 @@ public final class Shortfall {
     if (labels == null) {
       return near.isEmpty() ? right : right + " without labels";
     }
-    if (action.kind() == Kind.VOLUME) {
-      return right + " for the volume " + labels.get(VolumeNames.LABEL) + ": " + volumes(near);
+    if (action.kind() == Kind.VOLUME || action.kind() == Kind.IMAGE) {
+      return "%s for the %s %s: %s"
+          .formatted(
+              right, action.kind(), labels.get(VolumeNames.LABEL), names(action.kind(), near));
     }
     String object =
         name.isEmpty() ? " for this " + action.kind() : " for the " + action.kind() + " " + name;
@@ -55,7 +57,7 @@ public final class Shortfall {
             Collectors.joining(",", rule.labels().size() > 1 ? "the labels " : "the label ", ""));
   }
 
-  private static String volumes(List<Rule> near) {
+  private static String names(Kind kind, List<Rule> near) {
     List<String> names =
         near.stream()
             .filter(rule -> rule.labels().keySet().equals(Set.of(VolumeNames.LABEL)))
@@ -63,7 +65,7 @@ public final class Shortfall {
             .distinct()
             .toList();
     return names.isEmpty()
-        ? "volumes are granted by name, as with use:volume:name=PREFIX*"
+        ? "%1$ss are granted by name, as with use:%1$s:name=PREFIX*".formatted(kind)
         : "its name must match " + String.join(" or ", names);
   }
 }
