@@ -48,6 +48,7 @@ public final class WallTest {
       GET session                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST logs/{id}                | 401      in       in       in       shut     shut     shut     shut     shut
       GET tunnel/{id}               | 401      in       in       in       shut     shut     shut     shut     shut
+      GET relay/{id}                | 401      in       in       in       shut     shut     shut     shut     shut
       POST address                  | 401      in       in       in       shut     shut     shut     shut     shut
       POST address/check            | 401      in       in       in       shut     shut     shut     shut     shut
       POST address/search           | 401      403      in       403      shut     shut     shut     shut     shut
