@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.move.MoveCommand;
 import io.skep.entity.volume.VolumeCommand;
 import io.skep.testdata.Seeds;
 import java.util.EnumMap;
@@ -30,6 +31,7 @@ final class AutomationLawsTest {
     Set<Class<?>> users = new HashSet<>(CommandTypes.all());
     CommandTypes.NOT_A_USERS.values().forEach(users::removeAll);
     users.removeIf(DeploymentCommand.class::isAssignableFrom); // StackLawsTest gives these.
+    users.removeIf(MoveCommand.class::isAssignableFrom); // MoveLawsTest gives these.
     users.removeIf(
         VolumeCommand.class::isAssignableFrom); // So do VolumeLawsTest and VolumeCasesTest.
 
