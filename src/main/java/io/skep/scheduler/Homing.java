@@ -123,8 +123,9 @@ record Homing(
     Optional<NodeInfo> left = exclusion.flatMap(_ -> movedFrom(home, node, pipeline));
     if (left.isPresent()) {
       // As after a rollback: the spec is from when the data were there.
-      String advice = "they have moved from %s; allow %s, or move them back with skep data move";
-      String words = advice.formatted(left.get().facts().hostname(), home.hostname());
+      String words =
+          "they have moved from %s; allow %s, or move them back with skep data move"
+              .formatted(left.get().facts().hostname(), home.hostname());
       return new Wait(node.id(), waiting(home, exclusion.get()) + words, null);
     }
     if (exclusion.isPresent()) {
