@@ -35,7 +35,7 @@ public final class PemContext {
 
   /** The same for a client whose user has turned the verification of the server off. */
   public static SSLContext trustingAll(String chain, String key) {
-    return of(chain, key, () -> new TrustManager[] {new AnyServer()});
+    return of(chain, key, () -> new TrustManager[] {new AnyCertificate()});
   }
 
   private interface Trust {

@@ -2,6 +2,7 @@ package io.skep.automation.registry;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.skep.ca.AnyCertificate;
 import io.skep.ca.Pem;
 import io.skep.ca.PkiException;
 import io.skep.protocol.web.HostAuthorities;

@@ -6,8 +6,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Accepts every server and no client, for a Docker context with {@code skip-tls-verify}. */
-final class AnyServer extends X509ExtendedTrustManager {
+/** Accepts every server, for insecure registries and contexts with {@code skip-tls-verify}. */
+public final class AnyCertificate extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) {}
 
@@ -19,7 +19,7 @@ final class AnyServer extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException("no client is trusted");
+    throw new CertificateException("this is for clients only");
   }
 
   @Override
