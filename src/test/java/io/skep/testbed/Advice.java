@@ -14,7 +14,9 @@ public final class Advice {
    * comment or with its line.
    */
   public static String command(String message, String beginning) {
-    Matcher found = Pattern.compile(Pattern.quote(beginning) + "[^\"'#\\n]*").matcher(message);
+    // Whole words only: a random ID may contain a short command such as "mv".
+    Matcher found =
+        Pattern.compile("\\b" + Pattern.quote(beginning) + "\\b[^\"'#\\n]*").matcher(message);
     assertThat(found.find()).as("%s in: %s", beginning, message).isTrue();
     return found.group().strip();
   }
