@@ -41,10 +41,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
             || (status != null && (status.hasImage() || service.hasSettled()));
     return PinnedImage.in(service.spec().taskTemplate())
         .filter(_ -> !isFree && view.allows(Feature.IMAGE_SENDING))
-        .filter(
-            image ->
-                wanted(view, id)
-                    .anyMatch(task -> !PinnedImage.in(task.spec()).equals(Optional.of(image))));
+        .filter(_ -> wanted(view, id).anyMatch(task -> SpecDrift.isOn(view, service, task)));
   }
 
   private static Stream<Task> wanted(SwarmView view, ServiceId id) {

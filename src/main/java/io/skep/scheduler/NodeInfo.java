@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A node with its free resources. Mutable; belongs to one {@link Scheduler}. */
 final class NodeInfo {
@@ -97,6 +98,13 @@ final class NodeInfo {
 
   int active() {
     return active;
+  }
+
+  /**
+   * Returns the active tasks for a ranking, in which a task's usual node counts as the emptiest.
+   */
+  int load(@Nullable NodeId usual) {
+    return id.equals(usual) ? -1 : active;
   }
 
   int activeOf(ServiceId service) {

@@ -4,7 +4,6 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Placement;
-import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.volume.TaskVolume;
 import io.skep.scheduler.Placements.Placed;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One call of {@link Scheduler#place}. Tasks that return to their data have the first choice. */
 final class PlacementRound {
@@ -167,6 +167,14 @@ final class PlacementRound {
           .forEach(this::placeWithVolumes);
       return;
     }
+    if (ids.stream().allMatch(id -> turnover.usualNode(pending.task(id)).isEmpty())) {
+      spread(ids, null);
+    } else {
+      ids.forEach(id -> spread(List.of(id), turnover.usualNode(pending.task(id)).orElse(null)));
+    }
+  }
+
+  private void spread(List<TaskId> ids, @Nullable NodeId usual) {
     Instant now = homing.now();
     TaskGroup group = TaskGroup.of(pending.task(ids.getFirst()));
     ResourceDemand resourceDemand = ResourceDemand.of(group);
@@ -175,7 +183,8 @@ final class PlacementRound {
     int next = 0;
     for (List<NodeInfo> among : healthyFirst(group)) {
       SpreadTree tree =
-          SpreadTree.of(among, group, pipeline, node -> failures.penalty(node.id(), key, now));
+          SpreadTree.of(
+              among, group, pipeline, node -> failures.penalty(node.id(), key, now), usual);
       for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
         NodeInfo node = best.get();
         reserve(ids.get(next++), resourceDemand, node);
@@ -222,20 +231,15 @@ final class PlacementRound {
         node ->
             failures.penalty(node.id(), group.key(), homing.now())
                 + (node.id().equals(unable) || !ConditionFilter.of(group).isHealthy(node) ? 1 : 0);
-    boolean rebalanced =
-        homing
-            .view()
-            .service(task.serviceId())
-            .filter(
-                it -> RebalanceLabel.revision(it.value().spec(), task.slot()) == task.revision())
-            .isPresent();
+    boolean rebalanced = turnover.isRebalanced(task);
+    NodeId usual = turnover.usualNode(task).orElse(null);
     Optional<NodeInfo> best =
         nodes.values().stream()
-            .filter(node -> !(rebalanced && task.isMadeByUpdate()) && penalty.applyAsInt(node) == 0)
+            .filter(node -> !rebalanced && penalty.applyAsInt(node) == 0)
             .filter(node -> pipeline.fits(node) && volumes.savesAMove(node))
             .findFirst()
-            .or(() -> SpreadTree.of(forSharers(task), group, pipeline, penalty).take())
-            .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty).take());
+            .or(() -> SpreadTree.of(forSharers(task), group, pipeline, penalty, usual).take())
+            .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty, usual).take());
     if (best.isPresent()) {
       reserve(id, ResourceDemand.of(group), best.get());
     } else {

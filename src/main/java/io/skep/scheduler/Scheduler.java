@@ -233,25 +233,31 @@ public final class Scheduler {
    * Returns the healthy nodes first, then Swarm's ranking: nodes without repeated failures, then
    * those with the fewest tasks of the service, then those with the fewest tasks.
    */
-  Comparator<NodeInfo> rank(TaskGroup group, Instant now) {
+  Comparator<NodeInfo> rank(TaskGroup group, @Nullable NodeId usual, Instant now) {
     ConditionFilter conditions = ConditionFilter.of(group);
     return Comparator.<NodeInfo, Boolean>comparing(node -> !conditions.isHealthy(node))
         .thenComparingInt(node -> failures.penalty(node.id(), group.key(), now))
         .thenComparingInt(node -> node.activeOf(group.service()))
-        .thenComparingInt(NodeInfo::active)
+        .thenComparingInt(node -> node.load(usual))
         .thenComparing(NodeInfo::id);
   }
 
   /** Returns a verdict on each node, the best first; nodes that cannot run the task come last. */
   public List<Verdict> explain(TaskGroup group, Instant now) {
-    return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, now));
+    return verdicts(group, null, now);
+  }
+
+  private List<Verdict> verdicts(TaskGroup group, @Nullable NodeId usual, Instant now) {
+    return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, usual, now));
   }
 
   /** Returns the verdicts for one task, with a check for its data if they bind it to a node. */
   public List<Verdict> explain(Task task, Instant now) {
     Homing homing = homing(now);
+    NodeId usual = new Turnover(homing.view(), slots).usualNode(task).orElse(null);
     List<Verdict> verdicts =
-        withVolumes(explain(TaskGroup.of(task), now), VolumeFilter.of(homing.volumes(), task));
+        withVolumes(
+            verdicts(TaskGroup.of(task), usual, now), VolumeFilter.of(homing.volumes(), task));
     return switch (homing.choose(task).orElse(null)) {
       case Homing.Return home -> Verdicts.boundTo(home.node().id(), verdicts);
       case Homing.Wait wait -> Verdicts.boundTo(wait.node(), verdicts);

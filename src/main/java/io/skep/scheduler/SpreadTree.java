@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,12 +29,12 @@ final class SpreadTree {
     private int ofService;
     private int active;
 
-    private Seat(NodeInfo node, int penalty, int number, int ofService) {
+    private Seat(NodeInfo node, int penalty, int number, int ofService, int active) {
       this.node = node;
       this.penalty = penalty;
       this.number = number;
       this.ofService = ofService;
-      this.active = node.active();
+      this.active = active;
     }
 
     private Seat withOneMore() {
@@ -118,12 +119,14 @@ final class SpreadTree {
    *
    * @param all the nodes, in the order that decides between equal ones
    * @param penalty the number of recent failures; nodes with a lower one are preferred
+   * @param usual see {@link Turnover#usualNode}
    */
   static SpreadTree of(
       Collection<NodeInfo> all,
       TaskGroup group,
       Pipeline pipeline,
-      ToIntFunction<NodeInfo> penalty) {
+      ToIntFunction<NodeInfo> penalty,
+      @Nullable NodeId usual) {
     SpreadTree tree = new SpreadTree();
     List<SpreadLabel> labels = SpreadLabel.of(group.spec().placement());
     ServiceId service = group.service();
@@ -132,7 +135,8 @@ final class SpreadTree {
       int ofService = node.stayingOf(service);
       Branch leaf = tree.leafFor(node, labels, ofService);
       if (pipeline.fits(node)) {
-        leaf.seats.add(new Seat(node, penalty.applyAsInt(node), number, ofService));
+        leaf.seats.add(
+            new Seat(node, penalty.applyAsInt(node), number, ofService, node.load(usual)));
       }
       number++;
     }

@@ -2,14 +2,19 @@ package io.skep.scheduler;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Relates pending tasks to the earlier tasks of their slots, for one round. The commands of a plan
@@ -55,6 +60,33 @@ final class Turnover {
     }
     return !view.shared().homes().of(service.name()).isEmpty()
         && filledSlots(task) < service.spec().replicas().orElse(0L);
+  }
+
+  /**
+   * Returns the node that a task of an update prefers to others with as many tasks of its service:
+   * that of its predecessor, if its image is pinned by its ID. The image was sent to the nodes of a
+   * forecast, which then holds whatever other services do meanwhile. A forced update and a
+   * rebalance are meant to move tasks.
+   */
+  Optional<NodeId> usualNode(Task task) {
+    if (!task.isMadeByUpdate() || PinnedImage.in(task.spec()).isEmpty() || isRebalanced(task)) {
+      return Optional.empty();
+    }
+    return slots.beside(view, task).stream()
+        .filter(other -> other.value().nodeId() != null)
+        .max(Comparator.comparingLong(Versioned::createdIndex))
+        .map(Versioned::value)
+        .filter(old -> old.spec().forceUpdate() == task.spec().forceUpdate())
+        .map(Task::nodeId);
+  }
+
+  /** Whether a rebalance has created the task. */
+  boolean isRebalanced(Task task) {
+    return task.isMadeByUpdate()
+        && view.service(task.serviceId())
+            .filter(
+                it -> RebalanceLabel.revision(it.value().spec(), task.slot()) == task.revision())
+            .isPresent();
   }
 
   /** A slot that has waited must not take the room of one with data while both are removed. */

@@ -14,10 +14,13 @@ import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.image.ImageDelivery;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -63,6 +66,65 @@ final class ImageDeliveryTest {
     bench.stacks.edit("web", spec -> StackFile.scaled(spec, 3L));
     run(10);
     assertThat(bench.images.holders(ONE)).isEqualTo(nodes("m1", "n1", "n2", "n3"));
+  }
+
+  private static String stack(int release) {
+    return """
+        web: {image: shop, environment: {V: "%1$d"}}
+        blog: {image: "%2$s", environment: {V: "%1$d"}}
+        zine: {image: "%2$s", environment: {V: "%1$d"}}
+        """
+        .formatted(release, TWO.reference());
+  }
+
+  /** Runs three services on n1. Returns a list for the tasks that then land without their image. */
+  private List<Task> crowd() {
+    nodes("n2", "n3").forEach(node -> bench.stacks.availability(node, "pause"));
+    bench.build("m1", ONE);
+    bench.images.holders(TWO).addAll(nodes("m1"));
+    bench.stacks.deploy(stack(1));
+    nodes("n2", "n3").forEach(node -> bench.stacks.availability(node, "active"));
+    List<Task> waiting = new ArrayList<>();
+    bench.swarm.listen(
+        (_, after, _) ->
+            after.tasks().values().stream()
+                .map(Versioned::value)
+                .filter(task -> task.state() == TaskState.ASSIGNED)
+                .filter(
+                    task ->
+                        !bench
+                            .images
+                            .holders(PinnedImage.in(task.spec()).orElseThrow())
+                            .contains(task.nodeId()))
+                .forEach(waiting::add));
+    return waiting;
+  }
+
+  @Test
+  void updatesSideBySideLandWhereTheirImagesAre() {
+    Seeds.check(
+        8,
+        random -> {
+          bench = new BuildBench(random);
+          List<Task> waiting = crowd();
+          bench.build("m1", THREE);
+
+          bench.stacks.deploy(stack(2));
+
+          assertThat(bench.image()).isEqualTo(THREE.reference());
+          assertThat(waiting).isEmpty();
+        });
+  }
+
+  @Test
+  void aForcedUpdateSpreadsTasksAfterTheirImage() {
+    List<Task> waiting = crowd();
+
+    bench.stacks.edit("web", spec -> StackFile.forcing(spec, 1));
+    run(30);
+
+    assertThat(bench.running().getFirst().nodeId()).isNotEqualTo(bench.stacks.node("n1"));
+    assertThat(waiting).isEmpty();
   }
 
   @Test
