@@ -197,7 +197,7 @@ final class DeployTest {
       String file =
           Files.writeString(
                   folder.resolve("app.yaml"),
-                  "version: '3.9'\nservices: {web: {image: '%s'}}\n"
+                  "version: '3.9'\nservices: {web: {image: '%s'}, idle: {image: '%<s', deploy: {replicas: 0}}}\n"
                       .formatted(registry.name("stable")))
               .toString();
       Supplier<String> image =
@@ -219,6 +219,14 @@ final class DeployTest {
       docker.ok("service", "scale", "--detach", "app_web=2");
       started.skep("undo", "--yes", "--stack", "app").orThrow();
       assertThat(image.get()).isEqualTo(first);
+
+      docker.ok("service", "rm", "app_idle");
+      Files.writeString(
+          Path.of(file),
+          "version: '3.9'\nservices: {web: {image: '%s'}}\n".formatted(registry.name("stable")));
+      started.skep("deploy", "-c", file, "app").orThrow();
+      docker.ok("service", "scale", "--detach", "app_web=3");
+      assertThat(started.skep("undo", "--stack", "app").out()).contains("replicas 3 -> ");
     }
   }
 }

@@ -9,7 +9,9 @@ import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Json;
+import io.skep.audit.undo.StackCommand;
 import io.skep.model.EntityKind;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -52,10 +54,20 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
                 stacks
                     .newest(
                         stack,
-                        command -> stacks.changesSomething(command) && !stacks.onlyScales(command),
+                        command -> stacks.changesSomething(command) && !isScaling(command),
                         requireNonNull(all.all().get(id)).index())
                     .isEmpty())
         .flatMap(id -> withId(id.value()));
+  }
+
+  /** {@code docker stack deploy} sends every service, so what does that may have been one. */
+  private boolean isScaling(StackCommand command) {
+    long services =
+        now.services().values().stream()
+            .flatMap(service -> service.value().spec().label(StackSpec.NAMESPACE).stream())
+            .filter(command.stack()::equals)
+            .count();
+    return command.requests().size() < services && stacks.onlyScales(command);
   }
 
   /** The dry run of the step has the details, under the rights that the step takes. */
