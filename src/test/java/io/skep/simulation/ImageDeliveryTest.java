@@ -15,6 +15,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.orchestrator.image.ImageDelivery;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -177,20 +178,56 @@ final class ImageDeliveryTest {
                 new NodeCommand.SetNodeStatus(
                     new NodeStatus(NodeState.UNKNOWN, NodeStatus.SILENT, null)),
                 bench.swarm.user());
+
+    assertThat(errorWithout(away, nodes("n1", "n2"))).isEmpty();
+    assertThat(errorWithout(away, nodes("n2")))
+        .startsWith("no second copy can be kept: n2 is away, and the image")
+        .contains("no space left");
+  }
+
+  @Test
+  void aNodeWhoseEngineHasStoppedIsPassedOver() {
+    NodeId sick = bench.stacks.node("n2");
+    bench.swarm.nodes().stream()
+        .filter(node -> node.id().equals(sick))
+        .forEach(node -> node.sickWith(NodeCondition.Type.ENGINE_UNAVAILABLE));
+    run(60);
+
+    assertThat(errorWithout(sick, nodes("n1", "n2"))).isEmpty();
+  }
+
+  /**
+   * Runs a delivery in which one node is silent, only m1 has the image, and only targets have room.
+   */
+  private String errorWithout(NodeId silent, Set<NodeId> targets) {
     SwarmView view = bench.swarm.view();
-    ImageDelivery delivery =
-        new ImageDelivery(ONE, nodes("n1", "n2"), ImageDelivery.Copies.TWO, List.of());
-    ImageDelivery.Step step = delivery.next(view);
-    while (!(step instanceof ImageDelivery.Step.End)) {
-      if (step instanceof ImageDelivery.Step.Ask(List<NodeId> asked)) {
-        asked.stream().filter(away::equals).forEach(node -> delivery.silent(node, "not connected"));
-        asked.stream()
-            .filter(node -> !node.equals(away))
-            .forEach(node -> delivery.answered(node, true));
+    ImageDelivery delivery = new ImageDelivery(ONE, targets, ImageDelivery.Copies.TWO, List.of());
+    while (true) {
+      switch (delivery.next(view)) {
+        case ImageDelivery.Step.End(String error) -> {
+          return error;
+        }
+        case ImageDelivery.Step.Pause _ -> {}
+        case ImageDelivery.Step.Ask(List<NodeId> asked) -> {
+          for (NodeId node : asked) {
+            if (node.equals(silent)) {
+              delivery.silent(node, "not connected");
+            } else {
+              delivery.answered(node, nodes("m1").contains(node));
+            }
+          }
+        }
+        case ImageDelivery.Step.Send(List<ImageDelivery.Way> ways) -> {
+          for (ImageDelivery.Way way : ways) {
+            if (targets.contains(way.to())) {
+              delivery.sent(way);
+            } else {
+              delivery.failed(way, "no space left", false);
+            }
+          }
+        }
       }
-      step = delivery.next(view);
     }
-    assertThat(step).isEqualTo(new ImageDelivery.Step.End(""));
   }
 
   @Test

@@ -197,8 +197,8 @@ public final class ImageDelivery {
         : askAgain(
             candidates.stream().filter(unknown::contains).toList(),
             () ->
-                "no second copy can be kept: %s; --allow-pending deploys without one"
-                    .formatted(undelivered(view, candidates.getFirst())));
+                "no second copy can be kept: %s%s; --allow-pending deploys without one"
+                    .formatted(absent(view), undelivered(view, candidates.getFirst())));
   }
 
   private boolean isAway(SwarmView view, NodeId id) {
@@ -292,6 +292,15 @@ public final class ImageDelivery {
     return "no node has the image "
         + image.tag()
         + (away.isEmpty() ? "" : ", except perhaps " + away + ", which cannot be asked");
+  }
+
+  /** Names a node that would have had a copy for its tasks. */
+  private String absent(SwarmView view) {
+    return targets.stream()
+        .filter(id -> view.node(id).isPresent() && (node(view, id).isDown() || isAway(view, id)))
+        .findFirst()
+        .map(id -> name(view, id) + " is away, and ")
+        .orElse("");
   }
 
   private String undelivered(SwarmView view, NodeId to) {
