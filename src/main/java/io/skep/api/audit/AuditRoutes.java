@@ -34,6 +34,7 @@ import io.skep.model.VolumeId;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.orchestrator.ImageWait;
 import io.skep.orchestrator.volume.VolumeWaits;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -168,7 +169,14 @@ public final class AuditRoutes {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("subject", causeReport.subject())
         .put("state", causeReport.state())
-        .put("reason", causeReport.reason() + unmet(now, chain.getFirst()));
+        .put(
+            "reason",
+            causeReport.reason()
+                + unmet(now, chain.getFirst())
+                + service
+                    .flatMap(id -> ImageWait.of(now, id))
+                    .map(wait -> "; waiting for its nodes to get the image " + wait.image().tag())
+                    .orElse(""));
     service
         .filter(id -> now.service(id).isPresent())
         .map(id -> ServiceHealth.of(now, id, time).verdict())

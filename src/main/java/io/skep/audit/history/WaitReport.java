@@ -1,11 +1,15 @@
 package io.skep.audit.history;
 
+import io.skep.entity.move.Move;
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
+import io.skep.model.MoveId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.state.LoggedEvent;
+import io.skep.state.Moves;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
@@ -19,7 +23,7 @@ public final class WaitReport {
 
   /**
    * Returns the report with what its task waits for and, for a service, with a task that does not
-   * stop, or that holds up its update.
+   * stop, or that holds up its update, and with the last move of its data.
    *
    * @param last the event that the report begins with
    */
@@ -53,8 +57,31 @@ public final class WaitReport {
                   TaskWaits.overdue(view, old, now).orElse(""));
     }
     reason += service.map(id -> heldUpdate(view, id, now)).filter(_ -> task.isEmpty()).orElse("");
+    String move = service.map(id -> lastMove(view, id)).orElse("");
+    reason += (reason.isEmpty() || move.isEmpty() ? "" : "; ") + move;
     return new CauseReport(
         report.subject(), report.state(), reason, report.because(), report.next());
+  }
+
+  private static String lastMove(SwarmView view, ServiceId id) {
+    String name = view.service(id).map(it -> it.value().name()).orElse("");
+    Moves moves = view.shared().moves();
+    for (MoveId each : moves.newest()) {
+      Move move = moves.get(each).orElseThrow().value();
+      for (MoveSpec.Part part : move.spec().parts()) {
+        boolean hasMoved = move.spec().parts().indexOf(part) < move.part();
+        if ((hasMoved || move.outstanding().contains(part))
+            && part.uses().stream().anyMatch(use -> use.service().equals(name))) {
+          return "data %s from %s to %s (move %s)"
+              .formatted(
+                  hasMoved ? "were moved" : "are moving",
+                  move.spec().from().hostname(),
+                  part.to().hostname(),
+                  DisplayNames.brief(each.value()));
+        }
+      }
+    }
+    return "";
   }
 
   /** All slots run in these cases, so the report is about none of their tasks. */
