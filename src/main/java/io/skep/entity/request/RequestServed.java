@@ -1,6 +1,7 @@
 package io.skep.entity.request;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.image.PinnedImage;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,6 +56,7 @@ public record RequestServed(
     return !wanted.isEmpty()
         && (name.equals(wanted)
             || isOfService(wanted)
+            || PinnedImage.isTagOf(name, wanted)
             || (!task.isEmpty() && name.startsWith(wanted + "."))
             || (wanted.length() >= 7 && (id.startsWith(wanted) || task.startsWith(wanted)))
             || Stream.of("volume ", "image ", "container ", "name ", "removed ")

@@ -63,6 +63,11 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
     return TAG.matcher(tag).matches();
   }
 
+  /** Whether this is the tag of a build of the image with that familiar name. */
+  public static boolean isTagOf(String tag, String name) {
+    return tag.startsWith(shortened(name) + MARK) && isTag(tag);
+  }
+
   /** Whether it is a build of the image with this familiar name. */
   public boolean isNamed(String other) {
     return name.equals(shortened(other));

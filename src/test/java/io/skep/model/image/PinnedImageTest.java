@@ -16,6 +16,8 @@ final class PinnedImageTest {
     PinnedImage image = new PinnedImage(name, ID);
     assertThat(image.reference()).isEqualTo(name + "-skep-0123456789ab@" + ID);
     assertThat(PinnedImage.of(image.reference())).contains(image);
+    assertThat(PinnedImage.isTagOf(image.tag(), name)).isTrue();
+    assertThat(PinnedImage.isTagOf(image.tag(), "shop:late")).isFalse();
   }
 
   @Test
