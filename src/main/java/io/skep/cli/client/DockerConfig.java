@@ -4,12 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.files.TextFile;
+import io.skep.model.Sha256;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +15,7 @@ import java.util.stream.Stream;
 /** The folder with the settings and the contexts of the user's {@code docker} command. */
 public record DockerConfig(Path folder) {
   private static final String SETTINGS = "config.json";
+  private static final String CURRENT = "currentContext";
 
   /**
    * The daemon of a context.
@@ -35,12 +34,21 @@ public record DockerConfig(Path folder) {
             : Path.of(named));
   }
 
-  /** Returns the name that {@code docker context use} has chosen; empty if there is none. */
+  /**
+   * Returns the name that {@code docker context use} has chosen; empty if there is none. As for the
+   * docker command, damaged settings do not matter, unless they may name another swarm.
+   */
   String currentContext() {
+    Path file = folder.resolve(SETTINGS);
+    String text = "";
     try {
-      return read(folder.resolve(SETTINGS)).path("currentContext").asText("");
-    } catch (IOException unreadable) {
-      return ""; // The docker command goes on without its settings, too.
+      text = text(file);
+      return parse(file, text).path(CURRENT).asText("");
+    } catch (IOException e) {
+      if (text.contains(CURRENT)) {
+        throw new CommandFailed(e.getMessage() + "; mend it, or give --context or --host");
+      }
+      return "";
     }
   }
 
@@ -65,13 +73,7 @@ public record DockerConfig(Path folder) {
   }
 
   private static String id(String name) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(name));
   }
 
   /**
@@ -91,9 +93,17 @@ public record DockerConfig(Path folder) {
     Files.writeString(other.resolve(SETTINGS), settings.toString());
   }
 
+  private static String text(Path file) throws IOException {
+    return Files.exists(file) ? TextFile.read(file) : "";
+  }
+
   private static ObjectNode read(Path file) throws IOException {
+    return parse(file, text(file));
+  }
+
+  private static ObjectNode parse(Path file, String text) throws IOException {
     try {
-      JsonNode read = ApiClient.JSON.readTree(Files.exists(file) ? TextFile.read(file) : "");
+      JsonNode read = ApiClient.JSON.readTree(text);
       return read instanceof ObjectNode object ? object : ApiClient.JSON.createObjectNode();
     } catch (JsonProcessingException e) {
       throw new IOException(file + " is not JSON: " + e.getOriginalMessage(), e);

@@ -82,6 +82,15 @@ final class EndpointChoiceTest {
   }
 
   @Test
+  void damagedSettingsMatterOnlyIfTheyNameAContext() throws IOException {
+    Path file = home.resolve(".docker/config.json");
+    Files.writeString(file, "{\"currentContext\": \"prod\",}");
+    assertThatThrownBy(this::current).hasMessageStartingWith(file + " is not JSON");
+    Files.writeString(file, "{\"auths\": {},}");
+    assertThat(current()).hasToString(USUAL);
+  }
+
+  @Test
   void aContextForThisHostsEngineIsPassedOver() throws Exception {
     try (JsonServer engine = new JsonServer()) {
       context("prod", engine.url().replace("http:", "tcp:"), false);
