@@ -104,12 +104,19 @@ public final class ImageBench {
     for (int i = 0; i < rounds; i++) {
       round(MEGABYTES);
     }
-    System.out.println("| Image | Push and pull, s | Skep, s | Ratio |");
-    System.out.println("|---|---|---|---|");
+    System.out.println("| Image | Push and pull, s | Skep, s | Ratio | Skep's plan, s |");
+    System.out.println("|---|---|---|---|---|");
     for (String kind : List.of("new", "changed")) {
       double peer = median("registry " + kind);
       double own = median("skep " + kind);
-      System.out.printf(Locale.ROOT, "| %s | %.2f | %.2f | %.2f |%n", kind, peer, own, own / peer);
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %.2f | %.2f | %.2f | %.2f |%n",
+          kind,
+          peer,
+          own,
+          own / peer,
+          median("plan " + kind));
     }
     System.out.printf(
         "Peak memory of the daemons, MiB: %s with %d MB, %s with %d MB%n",
@@ -122,7 +129,7 @@ public final class ImageBench {
     for (int change = 0; change <= CHANGES; change++) {
       String kind = change == 0 ? " new" : " changed";
       build(own, "shop");
-      note("skep" + kind, deploy());
+      note("skep" + kind, deploy(kind));
       build(peer, registry + "/peer");
       note("registry" + kind, pushAndPull());
     }
@@ -170,11 +177,13 @@ public final class ImageBench {
 
   /**
    * Lasts from the start of the deployment until it says that the nodes have the image. The plan is
-   * left out, as a deployment from a registry has one too.
+   * timed apart, as a deployment from a registry has one too.
    */
-  private double deploy() throws Exception {
+  private double deploy(String kind) throws Exception {
     Api api = new Api(daemons.getFirst().uri(), LIMIT);
+    long asked = System.nanoTime();
     String id = api.send("POST", "/skep/v1/stacks/shop/deploy", STACK).ok().path("id").asText();
+    note("plan" + kind, since(asked));
     long began = System.nanoTime();
     Callable<JsonNode> state = () -> api.get("/skep/v1/deployments/" + id).ok();
     await(state, it -> it.at("/images/0/state").asText().equals("done") || it.has("endedAt"));
