@@ -24,7 +24,7 @@ public final class VolumeMoveBench {
 
   /** The same change for each volume, which only the last pass can find. */
   private static final String TASK =
-      "trap 'head -c 16777216 /dev/urandom >/data/last; exit' TERM; sleep 99999 & wait";
+      "trap 'dd if=/dev/urandom of=/data/last bs=1M count=16 conv=notrunc; exit' TERM; sleep 99999 & wait";
 
   /** A volume, and the script that fills it. */
   private record Content(String name, String script) {}
@@ -33,6 +33,7 @@ public final class VolumeMoveBench {
       List.of(
           new Content("32 MiB in 2 files", "head -c 32M /dev/urandom | split -b 16M"),
           new Content("2 GiB in 8 files", "head -c 2G /dev/urandom | split -b 256M"),
+          new Content("2 GiB in the file that changes", "head -c 2G /dev/urandom >last"),
           new Content(
               "100,000 files of 4 KiB",
               "for d in $(seq 200); do mkdir $d; head -c 2000K /dev/urandom | split -b 4K - $d/; done"));
