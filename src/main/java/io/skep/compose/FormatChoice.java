@@ -60,7 +60,7 @@ record FormatChoice(FileFormat format, String reason) {
     if (FormatSigns.needsStack(model)) {
       return new FormatChoice(FileFormat.STACK, "Compose refuses it");
     }
-    if (FormatSigns.needsCompose(model)) {
+    if (FormatSigns.needsCompose(model) && !FormatSigns.isOrderedStack(model)) {
       return new FormatChoice(FileFormat.COMPOSE, "only Compose takes it");
     }
     return FormatSigns.ofSwarm(model)

@@ -43,15 +43,19 @@ public final class FormatSigns {
    * that only Compose honours. {@code deploy.resources} is usual in both.
    */
   public static Optional<String> ofSwarm(JsonNode model) {
-    return first(model, "services", FormatSigns::swarmKey)
-        .or(() -> first(model, "networks", FormatSigns::overlay))
-        .or(() -> first(model, "secrets", FormatSigns::storedInSwarm))
-        .or(() -> first(model, "configs", FormatSigns::storedInSwarm))
-        .or(() -> first(model, "volumes", volume -> among(volume, "x-cluster-spec")))
+    return proofOfSwarm(model)
         .or(
             () ->
                 first(model, "services", FormatSigns::usualInSwarm)
                     .filter(_ -> ofCompose(model).isEmpty()));
+  }
+
+  private static Optional<String> proofOfSwarm(JsonNode model) {
+    return first(model, "services", FormatSigns::swarmKey)
+        .or(() -> first(model, "networks", FormatSigns::overlay))
+        .or(() -> first(model, "secrets", FormatSigns::storedInSwarm))
+        .or(() -> first(model, "configs", FormatSigns::storedInSwarm))
+        .or(() -> first(model, "volumes", volume -> among(volume, "x-cluster-spec")));
   }
 
   /** Returns a key that only Compose honours. */
@@ -102,19 +106,38 @@ public final class FormatSigns {
     if (model.has(TAKEN_BY)) {
       return model.path(TAKEN_BY).asText().equals("compose");
     }
+    return hasKeysBeyondStacks(model) || hasConditions(model);
+  }
+
+  /**
+   * Whether it is written for Swarm, and all it has of Compose are conditions in {@code
+   * depends_on}. A deployment honours those in a stack file, too.
+   */
+  static boolean isOrderedStack(JsonNode model) {
+    return hasConditions(model)
+        && !hasKeysBeyondStacks(model)
+        && ofCompose(model).isEmpty()
+        && proofOfSwarm(model).isPresent();
+  }
+
+  private static boolean hasKeysBeyondStacks(JsonNode model) {
     return Stream.of("secrets", "configs")
             .flatMap(kind -> model.path(kind).valueStream())
             .anyMatch(payload -> payload.has("content") || payload.has("environment"))
-        || model.path("services").valueStream().anyMatch(FormatSigns::isBeyondStacks);
+        || model
+            .path("services")
+            .valueStream()
+            .flatMap(JsonNode::propertyStream)
+            .map(Map.Entry::getKey)
+            .anyMatch(key -> !STACK_KEYS.contains(key) && !key.startsWith("x-"));
   }
 
-  private static boolean isBeyondStacks(JsonNode service) {
-    return service
-            .propertyStream()
-            .map(Map.Entry::getKey)
-            .anyMatch(key -> !STACK_KEYS.contains(key) && !key.startsWith("x-"))
-        || service.path("depends_on").findValuesAsText("condition").stream()
-            .anyMatch(condition -> !condition.equals("service_started"));
+  private static boolean hasConditions(JsonNode model) {
+    return model
+        .path("services")
+        .valueStream()
+        .flatMap(service -> service.path("depends_on").findValuesAsText("condition").stream())
+        .anyMatch(condition -> !condition.equals("service_started"));
   }
 
   private static Optional<String> usualInSwarm(JsonNode service) {

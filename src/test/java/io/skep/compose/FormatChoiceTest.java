@@ -35,6 +35,28 @@ final class FormatChoiceTest {
     assertThat(read(web(keys)).reading().reason()).contains(reason);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      deploy: {update_config: {order: start-first}} | stack
+      deploy: {mode: global}, restart: on-failure | compose
+      deploy: {mode: global}, mem_limit: 1g | compose
+      deploy: {replicas: 2} | compose
+      """)
+  void anOrderDoesNotTurnAStackFileIntoAComposeFile(String keys, String format) {
+    String model =
+        """
+        {x-skep-taken-by: compose, services: {
+          db: {image: db, healthcheck: {test: [CMD, ready]}},
+          web: {image: web, depends_on: {db: {condition: service_healthy}}, %s}}}
+        """
+            .formatted(keys);
+
+    assertThat(format(model, DeployedStack.NONE)).isEqualTo(format);
+  }
+
   @Test
   void aStackKeepsItsReadingWhateverItsFileBecomes() {
     DeployedStack ofCompose = deployed(read(web(PLAIN)), "compose");
