@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +66,17 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
 
   /** Returns when the transfer has ended, or the watcher no longer wants it. */
   public Outcome run(NodeId from, NodeId to, Cargo cargo, Watcher watcher) {
-    Ticket ticket = new Ticket(HexFormat.of().formatHex(random(16)), relay(from, to), key());
-    End sender = new End(from, new AgentQuestion.Transfer(ticket, true, cargo));
-    End receiver = new End(to, new AgentQuestion.Transfer(ticket, false, cargo));
+    String id = HexFormat.of().formatHex(random(16));
+    String key = key();
+    String relay = relay(from, to);
+    Function<NodeId, Ticket> ticket =
+        node ->
+            new Ticket(
+                id,
+                addresses(view.get().node(node).stream()).contains(relay) ? Ticket.OWN : relay,
+                key);
+    End sender = new End(from, new AgentQuestion.Transfer(ticket.apply(from), true, cargo));
+    End receiver = new End(to, new AgentQuestion.Transfer(ticket.apply(to), false, cargo));
     List<End> both = List.of(sender, receiver);
     int explaining = EXPLAINING;
     String unwanted = "";

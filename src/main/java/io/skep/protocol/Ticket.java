@@ -4,10 +4,12 @@ package io.skep.protocol;
  * How the two nodes of a transfer find each other. Workers have no port, so both call a manager,
  * which joins the connections that name the same id.
  *
- * @param relay the control address of that manager
+ * @param relay the control address of that manager; {@link #OWN} for the end that is this manager
  * @param key in base64; encrypts this transfer from end to end
  */
 public record Ticket(String id, String relay, String key) {
+  public static final String OWN = "its own port";
+
   @Override
   public String toString() {
     return "Ticket[" + id + " at " + relay + "]";

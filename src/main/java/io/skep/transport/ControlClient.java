@@ -210,7 +210,7 @@ public final class ControlClient {
   /**
    * Returns a connection to the other node that calls the {@link Relay} with this ticket. Blocks.
    */
-  public Socket relay(Ticket ticket) throws IOException {
+  Socket relay(Ticket ticket) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();
     }

@@ -1,16 +1,22 @@
 package io.skep.transport;
 
 import io.skep.access.Access;
+import io.skep.protocol.Ticket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +41,21 @@ public final class Relay {
 
   private static final int BUFFER = 128 << 10;
 
-  /** A node's connection; {@code copied} completes when all that it has sent is passed on. */
-  private record End(Socket socket, CompletableFuture<End> peer, CompletableFuture<Void> copied) {}
+  /** How often to look whether this manager's own end has closed a connection. */
+  private static final Duration LOOK = Duration.ofMillis(250);
+
+  /**
+   * A node that takes part.
+   *
+   * @param socket null for this manager itself
+   * @param copied completes when all that it has sent is passed on
+   */
+  private record End(
+      @Nullable Socket socket, CompletableFuture<End> peer, CompletableFuture<Void> copied) {
+    static End of(@Nullable Socket socket) {
+      return new End(socket, new CompletableFuture<>(), new CompletableFuture<>());
+    }
+  }
 
   private final Map<String, End> waiting = new ConcurrentHashMap<>();
   private final Semaphore places = new Semaphore(MOST);
@@ -53,33 +72,69 @@ public final class Relay {
                     request.handOver(socket -> serve(request.parameter("id"), socket))));
   }
 
+  /**
+   * Returns this node's connection to the other end. If it is the relay itself, that is the one
+   * which the other end has opened, so it needs neither a handshake nor a copy. Blocks.
+   */
+  public Socket dial(Ticket ticket, ControlClient client) throws IOException {
+    if (!ticket.relay().equals(Ticket.OWN)) {
+      return client.relay(ticket);
+    }
+    Socket other = meet(ticket.id(), End.of(null)).map(End::socket).orElse(null);
+    if (other == null) {
+      throw new IOException("the other node has not called");
+    }
+    return other;
+  }
+
   /** Returns when the socket may be closed. */
   private void serve(String id, Socket socket) {
     if (!places.tryAcquire()) {
       LOG.warn("relay: a transfer is refused, as {} connections are open", MOST);
       return;
     }
-    End own = new End(socket, new CompletableFuture<>(), new CompletableFuture<>());
     try {
-      End first = waiting.putIfAbsent(id, own);
-      if (first != null) {
-        own.peer().complete(waiting.remove(id, first) && first.peer().complete(own) ? first : own);
-      }
-      End other = own.peer().completeOnTimeout(own, PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
-      if (!other.equals(own)) {
-        // A virtual thread that never has to wait would keep the sessions' threads from running.
-        Thread.ofPlatform().daemon().name("skep-relay").start(() -> copy(own, other.socket()));
-        CompletableFuture.allOf(own.copied(), other.copied()).join();
-      }
+      End own = End.of(socket);
+      meet(id, own).ifPresent(other -> pass(own, socket, other));
     } finally {
-      waiting.remove(id, own);
       places.release();
     }
   }
 
-  private static void copy(End from, Socket to) {
+  /** Returns the other end with this id; empty if none comes, or the thread is interrupted. */
+  private Optional<End> meet(String id, End own) {
+    End first = waiting.putIfAbsent(id, own);
+    if (first != null) {
+      own.peer().complete(waiting.remove(id, first) && first.peer().complete(own) ? first : own);
+    }
     try {
-      InputStream in = from.socket().getInputStream();
+      var _ = own.peer().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("relay: the other end has not come");
+    }
+    own.peer().complete(own);
+    waiting.remove(id, own);
+    return Optional.of(own.peer().join()).filter(other -> !other.equals(own));
+  }
+
+  private static void pass(End own, Socket socket, End other) {
+    Socket to = other.socket();
+    if (to == null) {
+      while (!socket.isClosed() && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(LOOK.toNanos());
+      }
+      return;
+    }
+    // A virtual thread that never has to wait would keep the sessions' threads from running.
+    Thread.ofPlatform().daemon().name("skep-relay").start(() -> copy(socket, to, own.copied()));
+    CompletableFuture.allOf(own.copied(), other.copied()).join();
+  }
+
+  private static void copy(Socket from, Socket to, CompletableFuture<Void> copied) {
+    try {
+      InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       byte[] buffer = new byte[BUFFER];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
@@ -88,10 +143,10 @@ public final class Relay {
       to.shutdownOutput();
     } catch (IOException e) {
       LOG.debug("relay: a connection ends: {}", e.toString());
-      ControlSocket.quietly(from.socket());
+      ControlSocket.quietly(from);
       ControlSocket.quietly(to);
     } finally {
-      from.copied().complete(null);
+      copied.complete(null);
     }
   }
 }

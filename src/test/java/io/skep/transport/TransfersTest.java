@@ -28,9 +28,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two workers and a manager's relay, driven as the leader does. */
 @Tag("integration")
+@ParameterizedClass
+@ValueSource(strings = {"m1", "w1", "w2"})
 final class TransfersTest {
   private static final NodeId FROM = new NodeId("w1");
   private static final NodeId TO = new NodeId("w2");
@@ -59,7 +64,12 @@ final class TransfersTest {
   }
 
   @TempDir private Path folder;
+  private final Relay relay = new Relay();
   private ControlPort port;
+
+  /** The end that is the relay itself; another name if neither is. */
+  @Parameter private NodeId manager;
+
   private final Map<NodeId, NodeTransfers> nodes = new ConcurrentHashMap<>();
   private final Transfers transfers =
       new Transfers(SwarmView::empty, (node, question, _) -> ask(node, question));
@@ -67,14 +77,18 @@ final class TransfersTest {
   @BeforeEach
   void open() {
     TestPki pki = new TestPki(folder, "swarm");
-    port = new ControlPort(pki.manager("m1"), _ -> true, new Relay().routes());
-    String relay = "127.0.0.1:" + port.address().getPort();
+    port = new ControlPort(pki.manager("m1"), _ -> true, relay.routes());
+    String address = "127.0.0.1:" + port.address().getPort();
     for (NodeId node : List.of(FROM, TO)) {
       ControlClient client = port.client(pki.worker(node.value()));
       nodes.put(
           node,
           new NodeTransfers(
-              ticket -> client.relay(new Ticket(ticket.id(), relay, "")), List.of(new Player())));
+              ticket ->
+                  relay.dial(
+                      new Ticket(ticket.id(), node.equals(manager) ? Ticket.OWN : address, ""),
+                      client),
+              List.of(new Player())));
     }
   }
 

@@ -3,6 +3,7 @@ package io.skep.agent.transfer;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Cargo;
+import io.skep.protocol.Ticket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -50,6 +51,9 @@ final class TransferEnd implements Link {
   <C extends Cargo> void run(NodeTransfers.Dialer dialer, Carrier<C> carrier) {
     thread = Thread.currentThread();
     boolean whole = false;
+    if (failure.get() != null) {
+      Thread.currentThread().interrupt(); // A manager would wait for the other end.
+    }
     try (Socket opened = dialer.dial(order.ticket())) {
       socket = opened;
       opened.setSoTimeout((int) SILENCE.toMillis());
@@ -59,8 +63,9 @@ final class TransferEnd implements Link {
         whole = true;
       }
     } catch (IOException | RuntimeException e) {
-      String relay = "cannot reach the manager at " + order.ticket().relay() + ": ";
-      fail(socket == null ? new BrokenLink(relay + e.getMessage()) : e);
+      String relay = order.ticket().relay();
+      String step = relay.equals(Ticket.OWN) ? "" : "cannot reach the manager at " + relay + ": ";
+      fail(socket == null ? new BrokenLink(step + e.getMessage()) : e);
     } finally {
       thread = null;
       if (!whole) {

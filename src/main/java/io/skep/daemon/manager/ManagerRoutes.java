@@ -26,7 +26,6 @@ import io.skep.model.IdSource;
 import io.skep.node.JournalPlace;
 import io.skep.transport.ControlRoutes;
 import io.skep.transport.JoinRoutes;
-import io.skep.transport.Relay;
 import java.util.concurrent.ExecutorService;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -67,7 +66,7 @@ record ManagerRoutes(
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), gate, requests.logs()))
         .and(tunnels.routes())
-        .and(new Relay().routes())
+        .and(context.relay().routes())
         .and(OutputExchange.routes(output.store(), readers))
         .and(new NetworkCheckRoute(system, requests.networkCheck()).routes())
         .and(new ViewDigests(system.view(), journal.log(), readers).routes())

@@ -9,6 +9,7 @@ import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentMessage;
 import io.skep.transport.ControlClient;
+import io.skep.transport.Relay;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param folder the swarm's data directory
  * @param founded completes when the swarm has stored this node, so that its agent can connect
  * @param client sends requests to managers
+ * @param relay joins the ends of transfers while this node is a manager
  * @param api executes requests that other managers forward
  */
 public record NodeContext(
@@ -34,4 +36,5 @@ public record NodeContext(
     ActorRef<AgentMessage> agent,
     CompletionStage<Void> founded,
     ControlClient client,
+    Relay relay,
     ForwardedApi api) {}

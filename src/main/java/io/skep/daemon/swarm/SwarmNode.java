@@ -35,6 +35,7 @@ import io.skep.protocol.AgentMessage;
 import io.skep.raft.GroupConfig;
 import io.skep.timer.SteadyClock;
 import io.skep.transport.ControlClient;
+import io.skep.transport.Relay;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +91,7 @@ public final class SwarmNode implements AutoCloseable {
       this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
       ControlClient client =
           ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
+      Relay relay = new Relay();
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
       List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified));
       ActorRef<AgentMessage> agent =
@@ -102,7 +104,7 @@ public final class SwarmNode implements AutoCloseable {
                   daemon.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
                   volumes,
-                  new NodeTransfers(client::relay, carriers),
+                  new NodeTransfers(ticket -> relay.dial(ticket, client), carriers),
                   moves,
                   hostCheck,
                   daemon.folder().resolve("agent"),
@@ -121,6 +123,7 @@ public final class SwarmNode implements AutoCloseable {
               agent,
               founded.minimalCompletionStage(),
               client,
+              relay,
               daemon.api());
       this.roles = new RoleChange(context, stateFile, this::manager);
       this.attachments =
