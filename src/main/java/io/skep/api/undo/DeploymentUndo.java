@@ -60,7 +60,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
         .flatMap(id -> withId(id.value()));
   }
 
-  /** {@code docker stack deploy} sends every service, so what does that may have been one. */
+  /** A command that scales every service may have been a {@code docker stack deploy}. */
   private boolean isScaling(StackCommand command) {
     long services =
         now.services().values().stream()
