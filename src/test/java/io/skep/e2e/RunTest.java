@@ -130,7 +130,7 @@ final class RunTest {
     ok(CREATE + "far --replicas 0 --constraint node.labels.no==1 busybox");
     ok(CREATE + "lost --replicas 0 127.0.0.1:1/lost");
     fails("skep run far -- true", 125, "no suitable node (scheduling constraints");
-    fails("skep run lost -- true", 125, "No such image");
+    fails("skep run lost -- true", 125, "Cannot pull 127.0.0.1:1/lost");
     fails("skep run none -- true", 125, "service none not found");
     fails("skep run shop_web.2 -- true", 125, "slot: 2 (expected: 1 to 1)");
     fails("skep run -u stranger shop_web -- true", 125, "stranger");
