@@ -20,8 +20,14 @@ record Ext4Disk(Member member, Path folder, Path image) {
     member.shell("mount -o loop,errors=remount-ro %s %s".formatted(image, folder)).orThrow();
   }
 
+  /** Fills the disk, and goes on taking what is freed, as when the engine removes containers. */
   Sickness.Sick fill() {
-    member.shell("cat /dev/zero >%s/filler; sync -f %<s".formatted(folder));
+    member.shell(
+        """
+        cd %s && cat /dev/zero >filler; sync -f .
+        (while [ -e filler ]; do cat /dev/zero; sleep 0.2; done) </dev/null >>filler 2>/dev/null &
+        """
+            .formatted(folder));
     return () -> member.shell("rm %s/filler".formatted(folder)).orThrow();
   }
 

@@ -140,10 +140,12 @@ final class SickNodesTest {
       worker.host().startEngine();
       awaitRecovery();
       try (var _ = disk.fill()) {
+        Sickness.awaitNamed(swarm, worker, "disk full"); // Until then, a task may still fit.
         assertAvoided("", "disk full", "Engine's directory", "Free space");
       }
       awaitRecovery();
       try (var _ = disk.useUpInodes()) {
+        Sickness.awaitNamed(swarm, worker, "disk full");
         assertAvoided("", "disk full", "inodes", "Remove files");
       }
       awaitRecovery();
