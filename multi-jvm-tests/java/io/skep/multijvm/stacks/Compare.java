@@ -29,6 +29,9 @@ import picocli.CommandLine.Option;
 public final class Compare implements Callable<Integer> {
   private static final String DIST = "target/dist";
 
+  /** Docker 20.10 sometimes says this of every new task in an overlay network after a restart. */
+  private static final String LEFT_VXLAN = "error creating vxlan interface: file exists";
+
   @Option(names = "--peer", description = "Compares with swarm, the default, or with compose.")
   private Side peer = Side.SWARM;
 
@@ -141,9 +144,23 @@ public final class Compare implements Callable<Integer> {
       sides.add(
           peer == Side.COMPOSE
               ? ProjectTrial.run(trial.getKey(), names, ordered, folder())
-              : Trial.run(trial.getKey(), trial.getValue(), names, ordered, folder()));
+              : tryStacks(trial.getKey(), trial.getValue(), names, ordered));
     }
     return sides;
+  }
+
+  /** Only Swarm gets a second trial, and only if its engine has broken a network for good. */
+  private Observations tryStacks(
+      Side of, Host.Starter hosts, List<String> names, List<Step> ordered) throws IOException {
+    try {
+      return Trial.run(of, hosts, names, ordered, folder());
+    } catch (ConditionTimeoutException e) {
+      if (of != Side.SWARM || !String.valueOf(e.getMessage()).contains(LEFT_VXLAN)) {
+        throw e;
+      }
+      System.out.println("swarm: \"" + LEFT_VXLAN + "\"; beginning again on new hosts");
+      return Trial.run(of, hosts, names, ordered, folder());
+    }
   }
 
   private List<String> usualNames() {
