@@ -163,6 +163,9 @@ final class TrailWriter implements Runnable {
     SwarmView view = history.before(live, after + 1);
     while (true) {
       await(live.reached(view.index() + 1));
+      if (Thread.interrupted()) { // Waiting for a completed future ignores an interrupt.
+        throw new InterruptedException();
+      }
       long begun = System.nanoTime();
       List<LoggedEvent> page = history.after(view.index(), PAGE);
       view = write(targets, requests, view, page);
