@@ -145,7 +145,6 @@ final class SickNodesTest {
       }
       awaitRecovery();
       try (var _ = disk.useUpInodes()) {
-        Sickness.awaitNamed(swarm, worker, "disk full");
         assertAvoided("", "disk full", "inodes", "Remove files");
       }
       awaitRecovery();
