@@ -24,7 +24,8 @@ record Ext4Disk(Member member, Path folder, Path image) {
   Sickness.Sick fill() {
     member.shell(
         """
-        cd %s && cat /dev/zero >filler; sync -f .
+        cd %s || exit
+        cat /dev/zero >filler; sync -f .
         (while [ -e filler ]; do cat /dev/zero; sleep 0.2; done) </dev/null >>filler 2>/dev/null &
         """
             .formatted(folder));
