@@ -43,10 +43,18 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         .anyMatch(each -> each.address().equals(address) && isIn(each) && isReachable(each));
   }
 
-  /** Whether this node has joined. */
-  boolean holds(UniqueAddress self) {
-    Member member = members.get(self);
+  /** Whether this member has joined, and is not on its way out. */
+  boolean holds(UniqueAddress address) {
+    Member member = members.get(address);
     return member != null && isIn(member);
+  }
+
+  /**
+   * Whether this unreachable member holds up the removal of another. Pekko removes none until all
+   * others have seen that it goes, and a restarted node cannot join before its old member has gone.
+   */
+  boolean holdsUpRemoval(UniqueAddress silent) {
+    return holds(silent) && !members.values().stream().allMatch(MembershipView::isIn);
   }
 
   /** Addresses of unreachable members whose node has joined again at another address. */

@@ -85,9 +85,10 @@ final class SeedNode {
     if (self) {
       view.leftBehind().forEach(run::down);
       long forget = settings.forget().toNanos();
+      long patience = settings.patience().toNanos();
       unreachableSince.forEach(
           (each, since) -> {
-            if (now - since > forget) {
+            if (now - since > forget || (now - since > patience && view.holdsUpRemoval(each))) {
               run.down(each.address());
             }
           });

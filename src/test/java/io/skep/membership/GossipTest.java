@@ -116,6 +116,30 @@ final class GossipTest {
   }
 
   @Test
+  void aNodeThatRestartsJoinsWhileAnotherIsDead() {
+    Gossip m1 = start("m1");
+    Gossip w1 = start("w1");
+    Gossip w2 = start("w2");
+    m1.becomeSeed();
+    w1.joinSeed(m1.address());
+    w2.joinSeed(m1.address());
+    awaitAll(List.of(m1, w1, w2), "m1", "w1", "w2");
+
+    int port = w2.address().port();
+    w1.kill();
+    w2.kill();
+    awaitSeen(m1, "w1", Liveness.UNREACHABLE);
+    awaitSeen(m1, "w2", Liveness.UNREACHABLE);
+
+    Gossip back = start(pki.worker("w2"), port);
+    back.joinSeed(m1.address());
+    awaitAll(List.of(m1, back), "m1", "w2");
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(m1.missing()).containsExactly(new NodeId("w1")));
+  }
+
+  @Test
   void aNodeThatComesBackElsewhereIsOneNode() {
     Gossip m1 = start("m1");
     Gossip w1 = start("w1");
