@@ -221,8 +221,9 @@ public final class Gossip implements AutoCloseable {
       } else {
         seedNode.tidy(run);
       }
-    } catch (RuntimeException e) {
-      // Retried at the next tick; for example, the port may still have been in use.
+    } catch (Exception e) {
+      // Retried at the next tick. The port may still have been in use, or Pekko has thrown an
+      // undeclared TimeoutException.
       LOG.warn("gossip: restart failed, will retry", e);
     }
   }

@@ -4,6 +4,7 @@ import io.skep.ca.Identity;
 import io.skep.dispatcher.GossipCells;
 import io.skep.membership.Gossip;
 import io.skep.membership.GossipAddress;
+import io.skep.membership.GossipSettings;
 import io.skep.membership.Liveness;
 import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -21,14 +23,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's gossip. It starts in the background and may fail: without gossip, failed nodes
- * are only detected later.
+ * Runs this node's gossip. It starts in the background, until that succeeds: without gossip, failed
+ * nodes are only detected later.
  */
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
@@ -57,16 +58,31 @@ public final class NodeGossip implements AutoCloseable {
    * @param allowed which nodes may take part
    */
   public void start(NodeContext context, Predicate<Identity> allowed) {
-    Duration delay = context.state().isManager() ? Duration.ZERO : WORKERS_WAIT;
-    CompletableFuture.delayedExecutor(
-            delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-        .execute(() -> openAlone(context, allowed));
+    SwarmState state = context.state();
+    GossipSettings settings = context.settings().membership().gossip();
+    startAfter(
+        state.isManager() ? Duration.ZERO : WORKERS_WAIT,
+        settings.patience(),
+        () ->
+            Gossip.start(
+                new GossipAddress(state.bindHost(), state.gossipPort()),
+                state.advertiseAddress(),
+                state.nodeId(),
+                context.credentials().guardedContext(peer -> allowed.test(peer.asWorker())),
+                settings));
   }
 
-  private void openAlone(NodeContext context, Predicate<Identity> allowed) {
+  /** Starts the gossip after a delay, and again after a pause for as long as that fails. */
+  void startAfter(Duration delay, Duration pause, Callable<Gossip> starter) {
+    CompletableFuture.delayedExecutor(
+            delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+        .execute(() -> openAlone(pause, starter));
+  }
+
+  private void openAlone(Duration pause, Callable<Gossip> starter) {
     opening.lock();
     try {
-      open(context, allowed);
+      open(pause, starter);
     } finally {
       opening.unlock();
     }
@@ -76,23 +92,16 @@ public final class NodeGossip implements AutoCloseable {
     return closed;
   }
 
-  private void open(NodeContext context, Predicate<Identity> allowed) {
+  private void open(Duration pause, Callable<Gossip> starter) {
     if (isClosed()) {
       return;
     }
-    SwarmState state = context.state();
-    SSLContext tls = context.credentials().guardedContext(peer -> allowed.test(peer.asWorker()));
     Gossip started;
     try {
-      started =
-          Gossip.start(
-              new GossipAddress(state.bindHost(), state.gossipPort()),
-              state.advertiseAddress(),
-              state.nodeId(),
-              tls,
-              context.settings().membership().gossip());
-    } catch (RuntimeException e) {
-      LOG.warn("could not start the gossip; a failure of this node will be detected later", e);
+      started = starter.call();
+    } catch (Exception e) {
+      LOG.warn("could not start the gossip; will retry in {} s", pause.toSeconds(), e);
+      startAfter(pause, pause, starter);
       return;
     }
     if (!take(started)) {
