@@ -79,9 +79,11 @@ final class MoveText {
         once("part " + i, "step " + furthest, brief(part) + ": " + state(move));
       }
     }
-    if (!move.path("waitsFor").asText().isEmpty()
-        && !move.path("waitsFor").asText().endsWith(" stops")) {
-      once("waits", move.path("waitsFor").asText(), "waiting: " + move.path("waitsFor").asText());
+    String waitsFor = move.path("waitsFor").asText();
+    if (!waitsFor.isEmpty()
+        && !waitsFor.endsWith(" stops")
+        && move.path("problem").asText().isEmpty()) {
+      once("waits", waitsFor, "waiting: " + waitsFor);
     }
   }
 

@@ -40,8 +40,7 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
       case AbandonMove _
           when state.phase() == MovePhase.DONE || state.phase() == MovePhase.TIDYING ->
           Decision.refuse(
-              new MoveRejection(
-                  "move " + id + ": all has moved (expected: one that is under way)"));
+              new MoveRejection("move " + id + ": too late to cancel, as all its data have moved"));
       case AbandonMove(String reason) ->
           Decision.accept(
               new MoveAbandoned(reason.substring(0, Math.min(reason.length(), LONGEST_REASON))));

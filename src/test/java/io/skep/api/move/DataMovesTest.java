@@ -139,7 +139,7 @@ final class DataMovesTest {
     assertThat(file("a", move.at("/parts/0/oldCopies/0").asText())).hasContent("one");
     assertThat(manager.skep("log", "--object", "worker").orThrow()).contains("counts from now on");
     assertThat(manager.skep("why", "worker").orThrow()).contains("data were moved from ");
-    assertThat(manager.skep("data", "cancel", "web").err()).contains("all has moved");
+    assertThat(manager.skep("data", "cancel", "web").err()).contains("too late to cancel");
   }
 
   @Test
