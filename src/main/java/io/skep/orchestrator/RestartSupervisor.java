@@ -6,6 +6,7 @@ import io.skep.model.NodeId;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.RestartBackoff;
 import io.skep.state.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +60,7 @@ final class RestartSupervisor {
   }
 
   private void replace(SlotTasks slot, SlotTask task) {
-    if (task.task().desired() == TaskState.READY && !service.hasCome(task.task().notBefore())) {
+    if (task.task().desired() == TaskState.READY && !isDue(task)) {
       // It failed while it was prepared. Wait for its own delay first, to avoid a quick series of
       // failures.
       return;
@@ -71,7 +72,12 @@ final class RestartSupervisor {
       service.createWaiting(
           slot.slot().number(),
           slot.slot().node(),
-          service.now().plus(delay(task)),
+          service
+              .now()
+              .plus(
+                  task.task().countsAsAttempt()
+                      ? RestartBackoff.after(service.view(), task.entry(), service.now())
+                      : Duration.ZERO),
           task.id(),
           cause);
     }
@@ -123,8 +129,8 @@ final class RestartSupervisor {
   }
 
   /**
-   * The delay before a replacement. There is none for a task that was interrupted or lost its node:
-   * the delay is meant for programs that fail repeatedly.
+   * The policy's delay before a replacement. There is none for a task that was interrupted or lost
+   * its node: the delay is meant for programs that fail repeatedly.
    */
   Duration delay(SlotTask task) {
     return task.task().countsAsAttempt()
@@ -132,8 +138,12 @@ final class RestartSupervisor {
         : Duration.ZERO;
   }
 
+  private boolean isDue(SlotTask task) {
+    return service.hasCome(RestartBackoff.due(service.view(), task.entry()));
+  }
+
   private void promote(SlotTasks slot, SlotTask task, boolean startFirst) {
-    if (!service.hasCome(task.task().notBefore())) {
+    if (!isDue(task)) {
       return;
     }
     SlotTask blocker = blocker(slot, task, startFirst);

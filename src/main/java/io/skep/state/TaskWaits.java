@@ -35,15 +35,19 @@ public final class TaskWaits {
 
   /** Returns from when on the wait of a task is worth telling. */
   public static Instant overdueAt(Task task) {
-    if (task.status().err() != null) {
+    if (task.status().err() != null || isSlowed(task)) {
       return Instant.MIN;
     }
     return (task.isRunnable() ? task.createdAt() : task.updatedAt()).plus(PATIENCE);
   }
 
+  private static boolean isSlowed(Task task) {
+    return task.desired() == TaskState.READY && RestartBackoff.of(task).isPresent();
+  }
+
   /** Returns what the task waits for; empty if it does not wait, or has not for long. */
   public static Optional<String> overdue(SwarmView view, Task task, Instant now) {
-    return waits(task) && !now.isBefore(overdueAt(task))
+    return (waits(task) || isSlowed(task)) && !now.isBefore(overdueAt(task))
         ? Optional.of(reason(view, task, now))
         : Optional.empty();
   }
@@ -81,6 +85,19 @@ public final class TaskWaits {
   }
 
   private static String reason(SwarmView view, Task task, Instant now) {
+    Instant notBefore = task.notBefore();
+    if (!isSlowed(task) || notBefore == null || !now.isBefore(notBefore)) {
+      return obstacle(view, task, now);
+    }
+    String slowed =
+        "keeps failing: "
+            + RestartBackoff.words(RestartBackoff.of(task).orElseThrow())
+            + ", the next at "
+            + notBefore.truncatedTo(ChronoUnit.SECONDS);
+    return task.status().err() == null ? slowed : task.status().err() + "; " + slowed;
+  }
+
+  private static String obstacle(SwarmView view, Task task, Instant now) {
     String reported = task.status().err();
     NodeId id = task.nodeId();
     if (id == null || TaskState.ASSIGNED.isAfter(task.state())) {

@@ -8,6 +8,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
@@ -103,12 +104,22 @@ final class ServicePlanLaws {
     }
   }
 
+  /** An update ends a delay that no spec has named. */
+  private static boolean isHurried(SwarmView view, Versioned<Task> entry) {
+    return RestartPolicy.of(entry.value().spec()).delay() == null
+        && Duration.between(entry.value().createdAt(), entry.value().notBefore())
+                .compareTo(RestartPolicy.DEFAULT_DELAY)
+            > 0
+        && view.service(entry.value().serviceId()).orElseThrow().desiredIndex()
+            > entry.createdIndex();
+  }
+
   /** A waiting task starts only after its delay, and when the task that it replaces has stopped. */
   private static void hasItsTurn(SwarmView view, Versioned<Task> entry, Instant now) {
     Task task = entry.value();
     Laws.hold(
         "no replacement starts before its delay is over",
-        task.notBefore() == null || !now.isBefore(task.notBefore()),
+        task.notBefore() == null || !now.isBefore(task.notBefore()) || isHurried(view, entry),
         task);
     boolean byUpdate = task.replaces() == null;
     if (byUpdate ? isStartFirst(view, task) : DrainLaws.startsBeside(view, task)) {

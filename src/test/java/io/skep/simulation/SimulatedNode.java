@@ -304,4 +304,8 @@ final class SimulatedNode {
             .toList()
         : List.of();
   }
+
+  InMemoryEngine engine() {
+    return engine;
+  }
 }

@@ -83,8 +83,11 @@ public record Specs(
 
   /** Sets the restart policy. */
   public Specs restart(String condition, Duration delay, long attempts, Duration window) {
-    RestartPolicy policy =
-        new RestartPolicy(condition, delay.toNanos(), attempts, window.toNanos());
+    return restart(new RestartPolicy(condition, delay.toNanos(), attempts, window.toNanos()));
+  }
+
+  /** Sets the restart policy, in which anything may be missing. */
+  public Specs restart(RestartPolicy policy) {
     return new Specs(
         name, mode, image, policy, update, rollback, placement, reservations, endpoint, force);
   }

@@ -9,6 +9,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Restarts;
 import io.skep.orchestrator.VolumeWait;
+import io.skep.state.RestartBackoff;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -111,16 +112,26 @@ final class SlotVerdicts {
     if (last == null) {
       return series.count() == 1
           ? of(slot, Phase.RESTARTING, slot.current(), () -> "has ended and is restarted")
-          : of(slot, Phase.CRASH_LOOP, slot.current(), () -> "has ended " + inARow(series));
+          : of(
+              slot,
+              Phase.CRASH_LOOP,
+              slot.current(),
+              () -> "has ended " + inARow(series) + slowed(slot));
     }
     Task task = last.task();
     if (series.count() == 1) {
       return of(slot, Phase.RESTARTING, last, () -> "has ended and is restarted: " + ending(task));
     }
-    String words = inARow(series) + ", last: " + ending(task);
+    String words = inARow(series) + ", last: " + ending(task) + slowed(slot);
     return task.outcome() == TaskOutcome.REJECTED
         ? of(slot, Phase.CANNOT_START, last, () -> "could not start " + words)
         : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + words);
+  }
+
+  private static String slowed(SlotHistory slot) {
+    return RestartBackoff.of(slot.current().task())
+        .map(delay -> "; " + RestartBackoff.words(delay))
+        .orElse("");
   }
 
   private static String inARow(FailureSeries series) {

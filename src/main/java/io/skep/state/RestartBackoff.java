@@ -1,0 +1,104 @@
+package io.skep.state;
+
+import io.skep.entity.task.Task;
+import io.skep.model.spec.RestartPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lengthens the restart delay of a slot whose tasks keep ending, unless its spec names a delay. It
+ * needs no state of its own: the view has the slot's restarts, and each task has its own delay.
+ */
+public final class RestartBackoff {
+  /** How long tasks must have kept ending. */
+  private static final Duration AFTER = Duration.ofMinutes(5);
+
+  /** A task that has run for so long ends the series. */
+  private static final Duration GOOD_RUN = Duration.ofMinutes(1);
+
+  private static final List<Duration> STEPS =
+      List.of(Duration.ofSeconds(15), Duration.ofSeconds(30), Duration.ofSeconds(60));
+
+  /** A task is created a little after its delay has begun. */
+  private static final Duration INEXACT = Duration.ofSeconds(5);
+
+  private RestartBackoff() {}
+
+  /** Returns the delay before the replacement of a task that has ended by itself. */
+  public static Duration after(SwarmView view, Versioned<Task> ended, Instant now) {
+    Task task = ended.value();
+    RestartPolicy policy = RestartPolicy.of(task.spec());
+    if (policy.delay() != null || isUpdated(view, ended) || ranWell(task, now)) {
+      return policy.delayOrDefault();
+    }
+    Optional<Duration> before = of(task);
+    if (before.isPresent()) {
+      return STEPS.get(Math.min(STEPS.indexOf(before.get()) + 1, STEPS.size() - 1));
+    }
+    return keepsEnding(view, task, policy, now) ? STEPS.getFirst() : policy.delayOrDefault();
+  }
+
+  /** Returns the longer delay that a task was given; empty if it has the usual one. */
+  public static Optional<Duration> of(Task task) {
+    Instant notBefore = task.notBefore();
+    if (notBefore == null || RestartPolicy.of(task.spec()).delay() != null) {
+      return Optional.empty();
+    }
+    Duration given = Duration.between(task.createdAt(), notBefore).plus(INEXACT);
+    return STEPS.reversed().stream().filter(step -> given.compareTo(step) >= 0).findFirst();
+  }
+
+  /** Returns when a waiting task may start; null for at once. An update ends a longer delay. */
+  public static @Nullable Instant due(SwarmView view, Versioned<Task> waiting) {
+    Task task = waiting.value();
+    return of(task).isPresent() && isUpdated(view, waiting)
+        ? task.createdAt().plus(RestartPolicy.DEFAULT_DELAY)
+        : task.notBefore();
+  }
+
+  /** Says that restarts are slowed down to this delay. */
+  public static String words(Duration delay) {
+    return "restarts are slowed to one in " + delay.toSeconds() + " s";
+  }
+
+  private static boolean isUpdated(SwarmView view, Versioned<Task> task) {
+    return view.service(task.value().serviceId())
+        .filter(service -> service.desiredIndex() > task.createdIndex())
+        .isPresent();
+  }
+
+  private static boolean ranWell(Task task, Instant now) {
+    Instant since = task.runningAt();
+    return since != null
+        && !Objects.requireNonNullElse(task.endedAt(), now).isBefore(since.plus(GOOD_RUN));
+  }
+
+  /** A limit of attempts within a window must be reached as soon as it would be otherwise. */
+  private static boolean keepsEnding(SwarmView view, Task task, RestartPolicy policy, Instant now) {
+    Duration window =
+        Duration.ofNanos(
+            policy.attemptLimit() == 0 ? 0 : Objects.requireNonNullElse(policy.window(), 0L));
+    Instant since = now.minus(Collections.max(List.of(AFTER, window)));
+    List<Instant> restarts =
+        view.restartsOf(Slot.of(view, task))
+            .filter(history -> history.revision() == task.revision())
+            .map(RestartHistory::restarts)
+            .orElse(List.of());
+    Instant later = now;
+    for (Instant restart : restarts.reversed()) {
+      if (!later.isBefore(restart.plus(RestartPolicy.DEFAULT_DELAY).plus(GOOD_RUN))) {
+        return false;
+      }
+      if (!restart.isAfter(since)) {
+        return true;
+      }
+      later = restart;
+    }
+    return restarts.size() >= Math.max(RestartHistory.LIMIT, policy.attemptLimit() + 1);
+  }
+}
