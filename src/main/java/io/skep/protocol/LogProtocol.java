@@ -1,12 +1,10 @@
 package io.skep.protocol;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
-import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,13 +41,14 @@ public final class LogProtocol {
   }
 
   private static ByteString piece(byte kind, Instant time, byte[] data) {
-    ByteStringBuilder bytes = ByteString.createBuilder();
-    bytes.putByte(kind);
-    bytes.putLong(time.getEpochSecond(), ByteOrder.BIG_ENDIAN);
-    bytes.putInt(time.getNano(), ByteOrder.BIG_ENDIAN);
-    bytes.putInt(data.length, ByteOrder.BIG_ENDIAN);
-    bytes.putBytes(data);
-    return bytes.result();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(HEAD + data.length)
+            .put(kind)
+            .putLong(time.getEpochSecond())
+            .putInt(time.getNano())
+            .putInt(data.length)
+            .put(data);
+    return ByteString.fromArrayUnsafe(bytes.array());
   }
 
   /** Decodes a stream of pieces. Not thread-safe. */

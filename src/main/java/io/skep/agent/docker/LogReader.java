@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -23,11 +24,15 @@ final class LogReader {
   private static final int BUFFER = 1 << 16;
   private static final int LARGEST_FRAME = 1 << 24;
   private static final int SHORTEST_TIME = "2026-01-31T10:00:00Z".length();
+  private static final int NANOS = 9;
   private static final int STDERR = 2;
   private static final int ENGINE_ERROR = 3;
 
   private final LogSink sink;
   private Instant last = Instant.EPOCH;
+
+  /** The last time that was parsed, up to the point before its nanoseconds. */
+  private String second = "";
 
   LogReader(LogSink sink) {
     this.sink = sink;
@@ -78,7 +83,7 @@ final class LogReader {
     while (space < stamped.length && space < 40 && stamped[space] != ' ') {
       space++;
     }
-    Optional<Instant> time = time(new String(stamped, 0, space, StandardCharsets.US_ASCII));
+    Optional<Instant> time = next(new String(stamped, 0, space, StandardCharsets.US_ASCII));
     if (time.isEmpty()) {
       // The engine splits long lines at its buffer size; only the first part has a timestamp.
       sink.piece(stderr, last, stamped);
@@ -89,6 +94,30 @@ final class LogReader {
         stderr,
         last,
         Arrays.copyOfRange(stamped, Math.min(space + 1, stamped.length), stamped.length));
+  }
+
+  /** Parsing is most of the work for a line, so it is done once for each second. */
+  private Optional<Instant> next(String text) {
+    int point = text.length() - NANOS - 1;
+    boolean isUsual = point == SHORTEST_TIME && text.charAt(point - 1) == '.' && text.endsWith("Z");
+    if (isUsual && point == second.length() && text.startsWith(second) && isNumber(text, point)) {
+      return Optional.of(
+          last.with(ChronoField.NANO_OF_SECOND, Integer.parseInt(text, point, point + NANOS, 10)));
+    }
+    Optional<Instant> time = time(text);
+    if (time.isPresent()) {
+      second = isUsual ? text.substring(0, point) : "";
+    }
+    return time;
+  }
+
+  private static boolean isNumber(String text, int from) {
+    for (int at = from; at < from + NANOS; at++) {
+      if (text.charAt(at) < '0' || text.charAt(at) > '9') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** A container chooses how the later parts of a line begin, so this may be any text. */

@@ -11,13 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.AsPublisher;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogStreams {
   private static final Logger LOG = LoggerFactory.getLogger(LogStreams.class);
-  private static final int BUFFER = 64;
 
   /** Interval of keep-alive messages on a log without output; idle connections would be closed. */
   private static final Duration QUIET = Duration.ofSeconds(10);
@@ -57,7 +53,7 @@ final class LogStreams {
     }
     // Not preMaterialize: Pekko would cancel its result if the connection takes longer than 5 s.
     var queue =
-        Source.<ByteString>queue(BUFFER, OverflowStrategy.backpressure())
+        ByteBatches.source()
             .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
             .run(materializer);
     Running stream = new Running(queue.first());
@@ -66,9 +62,7 @@ final class LogStreams {
         .logs(
             manager,
             wanted.id(),
-            Source.fromPublisher(queue.second())
-                .via(ByteBatches.flow())
-                .keepAlive(QUIET, LogProtocol::nothing))
+            Source.fromPublisher(queue.second()).keepAlive(QUIET, LogProtocol::nothing))
         .whenComplete(
             (done, why) -> {
               if (why != null) {
@@ -76,7 +70,7 @@ final class LogStreams {
               }
               close(wanted.id());
             });
-    queue.first().watchCompletion().whenComplete((done, why) -> close(wanted.id()));
+    queue.first().whenEnded(() -> close(wanted.id()));
     stream.read(logs.open(wanted.task(), wanted.options(), stream));
   }
 
@@ -93,28 +87,23 @@ final class LogStreams {
 
   /** A log that is being sent. */
   private static final class Running implements TaskLogs.Sink {
-    private final SourceQueueWithComplete<ByteString> out;
+    private final ByteBatches out;
     private @Nullable AutoCloseable reader;
     private boolean stopped;
 
-    Running(SourceQueueWithComplete<ByteString> out) {
+    Running(ByteBatches out) {
       this.out = out;
     }
 
     @Override
     public void line(LogLine line) {
-      push(LogProtocol.line(line));
+      out.add(LogProtocol.line(line));
     }
 
     @Override
     public void end(@Nullable String error) {
-      push(LogProtocol.end(error));
+      out.add(LogProtocol.end(error));
       out.complete();
-    }
-
-    /** Blocks until there is room in the buffer; returns at once if the stream has ended. */
-    private void push(ByteString bytes) {
-      out.offer(bytes).handle((result, gone) -> result).toCompletableFuture().join();
     }
 
     synchronized void read(AutoCloseable from) {

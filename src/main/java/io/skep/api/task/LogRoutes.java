@@ -13,7 +13,6 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.protocol.ByteBatches;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +74,6 @@ public final class LogRoutes {
             : Optional.empty();
     return CompletableFuture.completedFuture(
         ApiResponse.stream(
-            200,
-            type,
-            LogStream.of(swarm, wanted, asked, frames, Thread::startVirtualThread)
-                .via(ByteBatches.flow())));
+            200, type, LogStream.of(swarm, wanted, asked, frames, Thread::startVirtualThread)));
   }
 }

@@ -5,6 +5,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
+import io.skep.protocol.ByteBatches;
 import io.skep.protocol.LogLine;
 import io.skep.protocol.LogOptions;
 import io.skep.protocol.TaskLogs;
@@ -24,9 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
-  private static final int BUFFER = 64;
-  private static final int MOST_TASKS = 10_000;
 
   private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -55,7 +52,7 @@ final class LogStream implements ViewListener {
   private final Wanted wanted;
   private final LogQuery request;
   private final LogFrames frames;
-  private final SourceQueueWithComplete<ByteString> out;
+  private final ByteBatches out;
   private final Executor openers;
   private final AtomicBoolean due = new AtomicBoolean();
   private final LogProgress progress = new LogProgress();
@@ -69,7 +66,7 @@ final class LogStream implements ViewListener {
       Wanted wanted,
       LogQuery request,
       LogFrames frames,
-      SourceQueueWithComplete<ByteString> out,
+      ByteBatches out,
       Executor openers) {
     this.swarm = swarm;
     this.wanted = wanted;
@@ -86,7 +83,7 @@ final class LogStream implements ViewListener {
    */
   static Source<ByteString, NotUsed> of(
       ActiveSwarm swarm, Wanted wanted, LogQuery request, LogFrames frames, Executor openers) {
-    return Source.<ByteString>queue(BUFFER, OverflowStrategy.backpressure(), MOST_TASKS)
+    return ByteBatches.source()
         .mapMaterializedValue(
             out -> {
               new LogStream(swarm, wanted, request, frames, out, openers).start();
@@ -98,7 +95,7 @@ final class LogStream implements ViewListener {
     if (request.follow()) {
       swarm.view().listen(this);
     }
-    out.watchCompletion().whenComplete((done, failure) -> stop());
+    out.whenEnded(this::stop);
     lookSoon();
   }
 
@@ -168,11 +165,10 @@ final class LogStream implements ViewListener {
       over = true;
       reasons = progress.errors();
     }
-    if (reasons.isEmpty()) {
-      out.complete();
-    } else {
-      out.offer(frames.error(reasons)).whenComplete((result, gone) -> out.complete());
+    if (!reasons.isEmpty()) {
+      out.add(frames.error(reasons));
     }
+    out.complete();
   }
 
   private boolean mayGoOn(SwarmView view) {
@@ -232,7 +228,7 @@ final class LogStream implements ViewListener {
     @Override
     public void line(LogLine line) {
       last = line.time();
-      push(frames.line(line, origin));
+      out.add(frames.line(line, origin));
     }
 
     @Override
@@ -249,11 +245,6 @@ final class LogStream implements ViewListener {
         CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS, openers)
             .execute(() -> resume(id, rest));
       }
-    }
-
-    /** Blocks until there is room in the buffer; returns at once if the client has disconnected. */
-    private void push(ByteString bytes) {
-      out.offer(bytes).handle((result, gone) -> result).toCompletableFuture().join();
     }
   }
 }
