@@ -177,6 +177,7 @@ final class RoomsTest {
     assertThat(using(TREES, in("migration.compose", "compose").negate().and(RoomsTest::isPure)))
         .as("these read files, find unknown keys, or compare and merge whole specs")
         .containsOnly(
+            "audit.proof.ExportLines",
             "audit.proof.ExportReader",
             "audit.proof.ExportVerifier",
             "audit.undo.SpecMerge",

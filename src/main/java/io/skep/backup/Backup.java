@@ -1,11 +1,9 @@
 package io.skep.backup;
 
 import com.exceptionfactory.jagged.PayloadException;
-import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
-import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
-import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -14,7 +12,9 @@ import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
+import io.skep.files.AgeStreams;
 import io.skep.journal.AesGcmCipher;
+import io.skep.journal.LogStart;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
@@ -22,14 +22,12 @@ import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -55,10 +53,20 @@ final class Backup implements PastSource {
    * What precedes the events.
    *
    * @param format that of the swarm
-   * @param events how many follow
+   * @param events the index of the last event
    * @param output the last output of failed tasks, encrypted; null in backups of earlier releases
+   * @param start up to where events are missing, as they are in an archive; null if none is
    */
-  record Header(int format, long events, NodeKeys.Shared keys, @Nullable List<String> output) {}
+  record Header(
+      int format,
+      long events,
+      NodeKeys.Shared keys,
+      @Nullable List<String> output,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LogStart start) {
+    LogStart startOrNone() {
+      return start == null ? LogStart.NONE : start;
+    }
+  }
 
   private final Path file;
   private final List<String> keys;
@@ -104,12 +112,13 @@ final class Backup implements PastSource {
       out.write(header);
       for (long done = 0; done < header.events(); ) {
         check.run();
-        List<CopiedEvent> next = events.after(done).stream().limit(header.events() - done).toList();
+        List<CopiedEvent> next =
+            events.after(done).stream().filter(event -> event.index() <= header.events()).toList();
         if (next.isEmpty()) {
           throw new IOException("event " + (done + 1) + " is not on this manager's disk yet");
         }
         out.writeAll(next);
-        done += next.size();
+        done = next.getLast().index();
       }
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot encrypt: " + e.getMessage(), e);
@@ -118,15 +127,8 @@ final class Backup implements PastSource {
 
   private JsonParser decrypt(FileChannel channel) throws IOException {
     try {
-      List<RecipientStanzaReader> readers = new ArrayList<>();
-      for (String key : keys) {
-        readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key));
-      }
-      return CBOR.createParser(
-          new GZIPInputStream(
-              Channels.newInputStream(
-                  new StandardDecryptingChannelFactory().newDecryptingChannel(channel, readers))));
-    } catch (GeneralSecurityException | IllegalArgumentException | BufferUnderflowException e) {
+      return CBOR.createParser(new GZIPInputStream(AgeStreams.decrypting(channel, keys)));
+    } catch (AgeStreams.WrongKey e) {
       throw new StartupException(
           file
               + " does not open with this key (expected: a file of 'skep backup', and its AGE-SECRET-KEY-1...)",
@@ -143,7 +145,15 @@ final class Backup implements PastSource {
 
   @Override
   public EventSource events(Config all, Path work) throws IOException {
-    return TemporaryJournal.fill(work, journal -> read(journal::add));
+    TemporaryJournal journal = TemporaryJournal.create(work, header.events());
+    try {
+      journal.target().startAt(header.startOrNone());
+      read(journal.target()::add);
+      return journal;
+    } catch (IOException | RuntimeException e) {
+      journal.close();
+      throw e;
+    }
   }
 
   /** Passes on all events in order, some at a time. */

@@ -47,7 +47,9 @@ final class BackupContent {
     if (keys == null || !isKey(keys.vault()) || !isKey(keys.journal()) || keys.payloads() == null) {
       throw damaged(file, "the header lacks the keys of the swarm");
     }
-    if (header.events() < 0) {
+    if (header.events() < 0
+        || header.startOrNone().index() < 0
+        || header.startOrNone().index() > header.events()) {
       throw damaged(file, "the header announces " + header.events() + " events");
     }
   }
@@ -64,8 +66,9 @@ final class BackupContent {
   void events(Consumer<List<CopiedEvent>> to) throws IOException {
     List<CopiedEvent> batch = new ArrayList<>();
     long bytes = 0;
-    for (long index = 1; index <= header.events(); index++) {
-      CopiedEvent event = event(index);
+    for (long index = 0; index < header.events(); ) {
+      CopiedEvent event = event(index + 1);
+      index = event.index();
       batch.add(event);
       bytes += event.sealed().length;
       if (batch.size() == BATCH || bytes >= BATCH_BYTES || index == header.events()) {
@@ -83,7 +86,8 @@ final class BackupContent {
   private CopiedEvent event(long index) throws IOException {
     String name = "event " + index + " of " + header.events();
     CopiedEvent event = next(file, in, CopiedEvent.class, name);
-    if (event.index() != index) {
+    if (event.index() < index
+        || event.index() > Math.max(index, header.startOrNone().index() + 1)) {
       throw damaged(file, name + " has the index " + event.index());
     }
     if (event.persistenceId() == null

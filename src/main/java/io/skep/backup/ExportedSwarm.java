@@ -1,12 +1,17 @@
 package io.skep.backup;
 
 import com.typesafe.config.Config;
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
 import io.skep.audit.proof.EventRecord;
 import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ExportedEvent;
 import io.skep.audit.proof.ForgedException;
+import io.skep.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EmptiedPayload;
+import io.skep.journal.LogStart;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
@@ -23,53 +28,121 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
- * A file written by {@code skep export}. It has no keys, so secrets and configs have lost their
- * content.
+ * A file written by {@code skep export}, or a piece of the archive. It has no keys, so secrets and
+ * configs have lost their content.
  *
  * @param cipher encrypts the events while they are on disk
  */
-record ExportedSwarm(Path file, PayloadCipher cipher) implements PastSource {
+record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSource {
   private static final int BATCH = 1_000;
+  private static final int BATCH_BYTES = 16 << 20;
   private static final String WRITER = "export";
 
-  static ExportedSwarm of(Path file, SecureRandom random) {
+  /** Gives the content of the file to a reader; the message of a failure names the file. */
+  interface ExportFile {
+    <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException;
+
+    static ExportFile plain(Path file) {
+      return new ExportFile() {
+        @Override
+        public <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException {
+          try (InputStream in = Files.newInputStream(file)) {
+            return reader.read(in);
+          } catch (ForgedException e) {
+            throw new ForgedException(file + ": " + e.getMessage());
+          }
+        }
+      };
+    }
+
+    static ExportFile of(Archive archive, Piece piece) {
+      return new ExportFile() {
+        @Override
+        public <T> T read(Archive.Reader<T> reader) throws ForgedException {
+          return archive.read(piece, reader);
+        }
+      };
+    }
+  }
+
+  static ExportedSwarm of(ExportFile file, SecureRandom random) {
     byte[] key = new byte[32];
     random.nextBytes(key);
     return new ExportedSwarm(file, new AesGcmCipher(key));
   }
 
-  /** Verifies the file, then reads its events into a journal of their own. */
-  @Override
-  public EventSource events(Config all, Path work) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      ExportVerifier.verify(in, List.of(), null, (events, size) -> {});
-    } catch (ForgedException e) {
-      throw new StartupException("--export: " + file + ": " + e.getMessage(), e);
-    }
-    return TemporaryJournal.fill(work, this::read);
+  /** Opens an export, or a piece of an archive, for which it asks for keys. */
+  static ExportedSwarm of(Path file, Supplier<String> keys, SecureRandom random) {
+    return of(
+        Piece.named(String.valueOf(file.getFileName()))
+            .map(
+                piece ->
+                    ExportFile.of(
+                        new Archive(
+                            Directories.parent(file),
+                            List.of(keys.get().strip().split("\\s+")),
+                            List.of(piece)),
+                        piece))
+            .orElseGet(() -> ExportFile.plain(file)),
+        random);
   }
 
-  private void read(EventTarget journal) throws IOException {
-    List<CopiedEvent> batch = new ArrayList<>();
-    long[] terms = {0};
-    try (InputStream in = Files.newInputStream(file)) {
-      ExportedEvent.readAll(
-          in,
-          next -> {
-            batch.add(event(next, terms));
-            if (batch.size() == BATCH) {
-              journal.add(batch);
-              batch.clear();
-            }
-          });
+  @Override
+  public EventSource events(Config all, Path work) throws IOException {
+    try {
+      return read(work);
     } catch (ForgedException e) {
-      throw new StartupException("--export: " + file + " has changed: " + e.getMessage(), e);
+      throw new StartupException("--export: " + e.getMessage(), e);
     }
-    if (!batch.isEmpty()) {
-      journal.add(batch);
+  }
+
+  /**
+   * Verifies the file, then reads its events into a journal of their own. The record of its first
+   * state may be from after its last event; that journal then has it beyond its end.
+   */
+  TemporaryJournal read(Path work) throws IOException, ForgedException {
+    Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
+    long last = verified.checkpoint().size();
+    TemporaryJournal journal = TemporaryJournal.create(work, last);
+    try {
+      List<CopiedEvent> later =
+          file.read(in -> copy(in, verified.start().after(), last, journal.target()));
+      journal.target().add(later);
+      return journal;
+    } catch (IOException | ForgedException | RuntimeException e) {
+      journal.close();
+      throw e;
     }
+  }
+
+  /** Copies the events up to the last, and returns the later ones. */
+  private List<CopiedEvent> copy(InputStream in, long after, long last, EventTarget journal)
+      throws IOException, ForgedException {
+    List<CopiedEvent> batch = new ArrayList<>();
+    List<CopiedEvent> later = new ArrayList<>();
+    long[] terms = {0};
+    long[] bytes = {0};
+    journal.startAt(new LogStart(after, 0));
+    ExportedEvent.readAll(
+        in,
+        next -> {
+          CopiedEvent event = event(next, terms);
+          (event.index() > last ? later : batch).add(event);
+          if (event.index() == after + 1) {
+            journal.startAt(new LogStart(after, event.writtenAt()));
+          }
+          bytes[0] += event.sealed().length;
+          if (batch.size() == BATCH || bytes[0] > BATCH_BYTES) {
+            journal.add(batch);
+            batch.clear();
+            bytes[0] = 0;
+          }
+        });
+    journal.add(batch);
+    return later;
   }
 
   /**

@@ -52,8 +52,8 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   /**
    * The result of a copy.
    *
-   * @param events how many events the target has
-   * @param root the root of the Merkle tree over them
+   * @param events the index of the target's last event
+   * @param root the root of the Merkle tree over the events that were copied
    */
   public record Copied(long events, Hash root) {}
 
@@ -64,6 +64,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
    * @throws CopyFailedException if an event is missing or differs
    */
   public Copied run(EventSource source, EventTarget target) {
+    target.startAt(source.start());
     for (long done = target.begun(); done < until; ) {
       var events = next(source, done);
       target.add(
@@ -113,9 +114,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
       throw new CopyFailedException(
           "event " + (done + 1) + " is missing (expected: all up to " + until + ")");
     }
-    return events.getLast().index() <= until
-        ? events
-        : events.subList(0, (int) (until - events.getFirst().index() + 1));
+    return events.stream().takeWhile(event -> event.index() <= until).toList();
   }
 
   /**

@@ -4,10 +4,12 @@ import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.typesafe.config.Config;
 import io.skep.audit.output.OutputStore;
 import io.skep.files.Directories;
+import io.skep.journal.LogStart;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.copy.EventSource;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
+import io.skep.state.Horizon;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -44,18 +46,24 @@ public record LiveBackup(
     // The keys come first: read later, they might lack that of a secret which the events still
     // have.
     NodeKeys.Shared keys = stored.keys().shared(JournalPlace.RAFT);
-    long last = journal.log().lastIndex();
     SwarmView view = live.current();
+    long last = journal.log().lastIndex();
     Path work = Files.createDirectories(JournalPlace.unfinished(stored.folder()));
     try (EventSource events = stored.events(all, work.resolve("source"))) {
+      LogStart start = events.start();
+      if (start.index() > view.horizon().archived()) {
+        throw new IOException("history has moved to the archive meanwhile");
+      }
       Path file = work.resolve("backup");
       Backup.write(
           file,
           recipients,
-          new Backup.Header(view.format(), last, keys, output.exported()),
+          new Backup.Header(
+              view.format(), last, keys, output.exported(), start.index() == 0 ? null : start),
           events,
           stillWanted);
-      if (live.current().horizon().index() != view.horizon().index()) {
+      Horizon horizon = live.current().horizon();
+      if (horizon.index() != view.horizon().index() && !horizon.isOfArchive()) {
         throw new IOException("the retention has removed history meanwhile");
       }
       return new Made(last, Files.newInputStream(file));

@@ -1,11 +1,14 @@
 package io.skep.backup;
 
+import io.skep.audit.history.ArchiveRecord;
 import io.skep.audit.history.EventTimes;
 import io.skep.audit.history.HistoryReader;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.entity.cluster.Cluster;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.journal.EmptiedPayload;
 import io.skep.journal.EventSerializer;
+import io.skep.journal.Pages;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
@@ -20,19 +23,21 @@ import io.skep.state.Versioned;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * The swarm as it was after an event.
  *
  * @param last that event
- * @param numbers the last sequence number of each entity
+ * @param numbers the last sequence number of each entity that is not gone
+ * @param unrecorded the record of the state where the archive ends, if the log got it only later
  */
-record PastSwarm(CopiedEvent last, SwarmView view, Map<String, Long> numbers) {
+record PastSwarm(
+    CopiedEvent last, SwarmView view, Map<String, Long> numbers, List<HistoryEvent> unrecorded) {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   /**
@@ -66,27 +71,49 @@ record PastSwarm(CopiedEvent last, SwarmView view, Map<String, Long> numbers) {
    * @throws StartupException if there was no swarm then
    */
   static PastSwarm at(long index, EventSource events, PayloadCipher cipher) {
-    SwarmView view = SwarmView.empty();
-    HistoryReader reader = new HistoryReader(() -> horizons(index, events, cipher));
+    long archived = events.start().index();
+    if (archived > 0 && index <= archived) {
+      throw new StartupException(
+          "--at: event %d is in the archive (expected: %d or later, or a piece of the archive in --export)"
+              .formatted(index, archived + 1));
+    }
+    Optional<ArchiveRecord> record =
+        archived == 0
+            ? Optional.empty()
+            : Optional.of(
+                ArchiveRecord.among(
+                    eventsOf(ArchiveRecord.entity(archived), Long.MAX_VALUE, events, cipher),
+                    archived));
+    SwarmView view = record.map(it -> it.state().view()).orElseGet(SwarmView::empty);
+    HistoryReader reader = new HistoryReader(entity -> horizons(entity, index, events, cipher));
     Map<String, Long> numbers = new HashMap<>();
     CopiedEvent last = null;
-    while (view.index() < index) {
-      List<CopiedEvent> next = events.after(view.index());
+    for (long read = 0; read < index; read = Objects.requireNonNull(last).index()) {
+      List<CopiedEvent> next =
+          events.after(read).stream().takeWhile(event -> event.index() <= index).toList();
       if (next.isEmpty()) {
-        throw new CopyFailedException("event " + (view.index() + 1) + " is missing");
+        throw new CopyFailedException("event " + (read + 1) + " is missing");
       }
       for (CopiedEvent event : next) {
-        if (event.index() <= index) {
+        if (event.index() > archived) {
           view = view.applyAll(reader.read(List.of(stored(event, cipher))));
-          numbers.put(event.persistenceId(), event.sequenceNr());
-          last = event;
         }
+        numbers.put(event.persistenceId(), event.sequenceNr());
+        if (event.index() > archived && view.isGone(event.persistenceId())) {
+          numbers.remove(event.persistenceId());
+        }
+        last = event;
       }
     }
     if (last == null || view.cluster() == null) {
       throw new StartupException("--at: there was no swarm at event " + index);
     }
-    return new PastSwarm(last, view, numbers);
+    List<HistoryEvent> unrecorded =
+        record
+            .filter(it -> it.events().getLast().index() > index)
+            .map(ArchiveRecord::content)
+            .orElse(List.of());
+    return new PastSwarm(last, view, numbers, unrecorded);
   }
 
   /** The swarm's own object. */
@@ -103,17 +130,9 @@ record PastSwarm(CopiedEvent last, SwarmView view, Map<String, Long> numbers) {
    *
    * @throws StartupException if there is none; then the state at that event is not known any more
    */
-  private static List<StoredEvent> horizons(long index, EventSource events, PayloadCipher cipher) {
-    List<StoredEvent> found = new ArrayList<>();
-    List<CopiedEvent> next = events.after(0);
-    while (!next.isEmpty() && next.getFirst().index() <= index) {
-      next.stream()
-          .filter(event -> event.index() <= index)
-          .filter(event -> HistoryReader.isHorizon(event.persistenceId()))
-          .map(event -> stored(event, cipher))
-          .forEach(found::add);
-      next = events.after(next.getLast().index());
-    }
+  private static List<StoredEvent> horizons(
+      String entity, long index, EventSource events, PayloadCipher cipher) {
+    List<StoredEvent> found = eventsOf(entity, index, events, cipher);
     if (found.isEmpty()) {
       throw new StartupException(
           "--at: the swarm after event "
@@ -122,6 +141,15 @@ record PastSwarm(CopiedEvent last, SwarmView view, Map<String, Long> numbers) {
               + " retention\"");
     }
     return found;
+  }
+
+  private static List<StoredEvent> eventsOf(
+      String entity, long until, EventSource events, PayloadCipher cipher) {
+    return Pages.stream(() -> events.after(0), last -> events.after(last.index()))
+        .takeWhile(event -> event.index() <= until)
+        .filter(event -> event.persistenceId().equals(entity))
+        .map(event -> stored(event, cipher))
+        .toList();
   }
 
   private static LoggedEvent logged(CopiedEvent event, PayloadCipher cipher) {

@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import io.skep.audit.output.OutputFiles;
 import io.skep.ca.RootCa;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.retention.RetentionDecider;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import io.skep.journal.AesGcmCipher;
@@ -139,7 +140,7 @@ public final class SwarmRestore {
     PastSource old =
         switch (request.source()) {
           case DATA_DIRECTORY -> StoredSwarm.open(request.from(), unlockKey);
-          case EXPORT -> ExportedSwarm.of(request.from(), new SecureRandom());
+          case EXPORT -> ExportedSwarm.of(request.from(), unlockKey, new SecureRandom());
           case BACKUP -> new Backup(request.from(), unlockKey.get());
         };
     try (DataDirectory data = DataDirectory.lock(request.to())) {
@@ -200,6 +201,14 @@ public final class SwarmRestore {
     appended.forgetMoves();
     appended.suspendVolumes();
     appended.replaceNodes(state, request.drain());
+    past.unrecorded()
+        .forEach(
+            event ->
+                commands.execute(
+                    EntityKind.HISTORY.persistenceId(event.entity()),
+                    new RetentionDecider(),
+                    null,
+                    event));
     try (EventTarget target =
         RaftEventTarget.create(JournalPlace.folder(folder), state.nodeId().value(), state.raft())) {
       new JournalCopy(past.last().index(), old.cipher(), cipher, progress).run(events, target);

@@ -1,45 +1,36 @@
 package io.skep.backup;
 
+import io.skep.journal.LogStart;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
-import io.skep.journal.copy.EventTarget;
 import io.skep.journal.raft.RaftEventTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Holds the events of a file, so that they can be read in any order. */
-record TemporaryJournal(EventTarget journal, EventSource events) implements EventSource {
-  /** Adds the events of a file. */
-  interface Filler {
-    void addTo(EventTarget journal) throws IOException;
-  }
-
+/**
+ * Holds the events of a file, so that they can be read in any order.
+ *
+ * @param last the index of the file's last event
+ */
+record TemporaryJournal(RaftEventTarget target, long last) implements EventSource {
   /** Creates it in a directory that does not exist, and that the caller deletes afterwards. */
-  static EventSource fill(Path work, Filler filler) throws IOException {
-    EventTarget journal = RaftEventTarget.create(work, "reader", "127.0.0.1:1");
-    try {
-      filler.addTo(journal);
-      return new TemporaryJournal(journal, journal.written());
-    } catch (IOException | RuntimeException e) {
-      journal.close();
-      throw e;
-    }
+  static TemporaryJournal create(Path work, long last) throws IOException {
+    return new TemporaryJournal(RaftEventTarget.create(work, "reader", "127.0.0.1:1"), last);
   }
 
   @Override
-  public long last() {
-    return events.last();
+  public LogStart start() {
+    return target.written().start();
   }
 
   @Override
   public List<CopiedEvent> after(long index) {
-    return events.after(index);
+    return target.written().after(index);
   }
 
   @Override
   public void close() {
-    events.close();
-    journal.close();
+    target.close();
   }
 }

@@ -11,7 +11,7 @@ import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
@@ -104,7 +104,7 @@ public interface Commands {
   CompletionStage<CommandResult> refusal(String requestId, CommandRefused refused, Meta meta);
 
   /** Records that the history before a horizon becomes incomplete. */
-  CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta);
+  CompletionStage<CommandResult> history(HistoryEvent event, Meta meta);
 
   /** Changes the policy. Refused until an upgrade to its format is finished. */
   CompletionStage<CommandResult> access(AccessEvent change, Meta meta);

@@ -3,7 +3,6 @@ package io.skep.command;
 import io.skep.entity.Decider;
 import io.skep.entity.EntityMessage;
 import io.skep.entity.EventSourcedEntity;
-import io.skep.entity.KnownState;
 import io.skep.entity.SingleEventDecider;
 import io.skep.entity.access.EntryDecider;
 import io.skep.entity.access.PolicyDecider;
@@ -21,69 +20,76 @@ import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.subscription.SubscriptionDecider;
 import io.skep.entity.task.TaskDecider;
 import io.skep.entity.volume.VolumeDecider;
+import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
+import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.VolumeId;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.jspecify.annotations.Nullable;
 
 /** The persistent actor of each kind of entity. */
-final class EntityActors {
-  private EntityActors() {}
-
+record EntityActors(PersistenceId pid, ViewStates states) {
   /**
-   * The actor of an entity. Those that get events all their life start from the view. A network
-   * cannot, as the view also applies the removal of nodes to it.
+   * The actor of an entity. Those that get events all their life start from the view, as the
+   * archive may have some of these. The others keep all their events while they exist.
    *
    * @throws IllegalArgumentException for {@link EntityKind#TERM}, which takes no commands
    */
   static Behavior<? extends EntityMessage<?>> behavior(
       EntityKind kind, String id, ViewStates states) {
-    PersistenceId pid = PersistenceId.ofUniqueId(kind.persistenceId(id));
+    return new EntityActors(PersistenceId.ofUniqueId(kind.persistenceId(id)), states).of(kind, id);
+  }
+
+  private Behavior<? extends EntityMessage<?>> of(EntityKind kind, String id) {
     return switch (kind) {
-      case SWARM ->
-          resumed(
-              pid, new ClusterDecider(), states.of(view -> Optional.ofNullable(view.cluster())));
-      case NODE -> resumed(pid, new NodeDecider(id), states.of(view -> view.node(new NodeId(id))));
+      case SWARM -> object(new ClusterDecider(), SwarmView::cluster);
+      case NODE -> object(new NodeDecider(id), view -> view.nodes().get(new NodeId(id)));
       case SERVICE ->
-          resumed(pid, new ServiceDecider(id), states.of(view -> view.service(new ServiceId(id))));
-      case TASK -> EventSourcedEntity.create(pid, new TaskDecider(id));
-      case SECRET -> EventSourcedEntity.create(pid, new SecretDecider(id));
-      case CONFIG -> EventSourcedEntity.create(pid, new ConfigDecider(id));
-      case NETWORK -> EventSourcedEntity.create(pid, new NetworkDecider(id));
+          object(new ServiceDecider(id), view -> view.services().get(new ServiceId(id)));
+      case SECRET ->
+          object(new SecretDecider(id), view -> view.shared().secrets().get(new SecretId(id)));
+      case CONFIG ->
+          object(new ConfigDecider(id), view -> view.shared().configs().get(new ConfigId(id)));
+      case NETWORK ->
+          object(new NetworkDecider(id), view -> view.shared().networks().get(new NetworkId(id)));
       case VOLUME ->
-          resumed(
-              pid,
-              new VolumeDecider(id),
-              states.of(
-                  view ->
-                      Optional.ofNullable(view.shared().volumes().all().get(new VolumeId(id)))));
+          object(
+              new VolumeDecider(id), view -> view.shared().volumes().all().get(new VolumeId(id)));
       case SUBSCRIPTION ->
-          resumed(
-              pid,
+          object(
               new SubscriptionDecider(id),
-              states.of(
-                  view ->
-                      Optional.ofNullable(
-                          view.shared().subscriptions().get(new SubscriptionId(id)))));
+              view -> view.shared().subscriptions().get(new SubscriptionId(id)));
+      case ACCESS -> resumed(new PolicyDecider(), view -> Optional.of(view.policy()));
+      case TASK -> EventSourcedEntity.create(pid, new TaskDecider(id));
       case DEPLOYMENT -> EventSourcedEntity.create(pid, new DeploymentDecider(id));
       case MOVE -> EventSourcedEntity.create(pid, new MoveDecider(id));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
-      case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());
       case EXEC -> EventSourcedEntity.create(pid, new EntryDecider());
       case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };
   }
 
-  private static <C, E, S> Behavior<EntityMessage<C>> resumed(
-      PersistenceId id, Decider<C, E, S> decider, Optional<KnownState<S>> state) {
-    return state
-        .map(known -> EventSourcedEntity.create(id, decider, known))
-        .orElseGet(() -> EventSourcedEntity.create(id, decider));
+  private <C, E, S> Behavior<EntityMessage<C>> object(
+      Decider<C, E, S> decider, Function<SwarmView, @Nullable Versioned<S>> entry) {
+    return resumed(decider, view -> Optional.ofNullable(entry.apply(view)).map(Versioned::value));
+  }
+
+  private <C, E, S> Behavior<EntityMessage<C>> resumed(
+      Decider<C, E, S> decider, Function<SwarmView, Optional<S>> state) {
+    return states
+        .of(pid.id(), state)
+        .map(known -> EventSourcedEntity.create(pid, decider, known))
+        .orElseGet(() -> EventSourcedEntity.create(pid, decider));
   }
 }

@@ -26,6 +26,7 @@ import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
 import io.skep.entity.request.RequestServed;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
@@ -308,8 +309,10 @@ public final class EntityCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
-    return route(EntityKind.HISTORY, HistoryRemoved.ID, removed, meta);
+  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
+    return event instanceof HistoryRemoved
+        ? route(EntityKind.HISTORY, event.entity(), event, meta)
+        : ifAllowed(Feature.ARCHIVE, () -> route(EntityKind.HISTORY, event.entity(), event, meta));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.skep.daemon.settings.Settings;
 import io.skep.files.AgeKeys;
 import io.skep.files.TextFile;
 import io.skep.journal.EventUnreadableException;
+import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
@@ -52,7 +53,8 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "a file with the backup's secret key (default: prompt for the key)")
+      description =
+          "a file with the secret key of the backup or archive (default: prompt for the key)")
   private @Nullable Path keyFile;
 
   @Option(
@@ -90,7 +92,7 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--export",
       paramLabel = "FILE",
       description =
-          "read a file from 'skep export' instead. It contains no keys, so secrets and"
+          "read a file from 'skep export', or a piece of the archive, instead. It contains no keys, so secrets and"
               + " configs are restored without their content")
   private @Nullable Path export;
 
@@ -157,7 +159,10 @@ final class RestoreCommand implements Callable<Integer> {
               new Meta(now, user(), cause(request.moment())),
               (step, events, all) -> progress.events(step.toString(), events, all)));
       return 0;
-    } catch (CommandFailed | CopyFailedException | EventUnreadableException e) {
+    } catch (CommandFailed
+        | CopyFailedException
+        | EventUnreadableException
+        | JournalUnavailableException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new StartupException("the swarm cannot be restored: " + e, e);
@@ -172,11 +177,14 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private Supplier<String> key(PrintWriter err) {
+    boolean isDirectory = backup == null && export == null;
     if (keyFile == null) {
-      return backup == null ? UnlockKeyPrompt.on(err) : UnlockKeyPrompt.on(err, "the backup's key");
+      return isDirectory
+          ? UnlockKeyPrompt.on(err)
+          : UnlockKeyPrompt.on(err, backup == null ? "the archive's key" : "the backup's key");
     }
     try {
-      String keys = backup == null ? unlockKey(keyFile) : String.join(" ", AgeKeys.secret(keyFile));
+      String keys = isDirectory ? unlockKey(keyFile) : String.join(" ", AgeKeys.secret(keyFile));
       return () -> keys;
     } catch (IOException e) {
       throw new StartupException("--key-file: " + e.getMessage(), e);

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /**
  * All events of the swarm in the order in which they were committed.
  *
- * <p>Indexes start at 1 and have no gaps. The index of an object's last event is its {@code
- * Version.Index} in Docker's API. Thread-safe. No method waits for other managers, but {@link
- * #read} and {@link #get} may read from disk.
+ * <p>Indexes start at 1 and have no gaps after {@link #archived}. The index of an object's last
+ * event is its {@code Version.Index} in Docker's API. Thread-safe. No method waits for other
+ * managers, but {@link #read} and {@link #get} may read from disk.
  */
 public interface EventLog {
 
@@ -24,8 +24,24 @@ public interface EventLog {
     return lastIndex();
   }
 
+  /** The index of the last event that has moved to an archive; 0 if none has. */
+  default long archived() {
+    return 0;
+  }
+
+  /** The events up to {@link #archived} that the log still has, in order and read lazily. */
+  default Stream<StoredEvent> kept() {
+    return Stream.empty();
+  }
+
+  /** Whether an entity has lost events to the archive, and still has others. */
+  default boolean isShortened(String persistenceId) {
+    return false;
+  }
+
   /**
-   * Returns the events after an index, in index order.
+   * Returns the events after an index, in index order. A reader that is behind {@link #archived}
+   * gets the kept events, and then a {@link LogStart#standIn} on a page of its own.
    *
    * @param afterIndex the last known index, 0 to start with the first event
    * @param limit the maximum number of events, at least 1

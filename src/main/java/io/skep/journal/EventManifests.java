@@ -11,7 +11,9 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestEvent;
 import io.skep.entity.request.RequestServed;
+import io.skep.entity.retention.HistoryArchived;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.StateRecorded;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
@@ -213,7 +215,11 @@ final class EventManifests {
               entry(AccessEvent.ApprovalUsed.class, "approval-used", 1),
               entry(AccessEvent.ApprovalReturned.class, "approval-returned", 1));
       case EXEC -> Stream.of(entry(ContainerEntered.class, "container-entered", 1));
-      case HISTORY -> Stream.of(entry(HistoryRemoved.class, "history-removed", 1));
+      case HISTORY ->
+          Stream.of(
+              entry(HistoryRemoved.class, "history-removed", 1),
+              entry(StateRecorded.class, "state-recorded", 1),
+              entry(HistoryArchived.class, "history-archived", 1));
       case TERM -> Stream.empty();
     };
   }

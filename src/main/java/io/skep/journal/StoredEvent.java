@@ -1,6 +1,7 @@
 package io.skep.journal;
 
 import io.skep.model.EmptiedEvent;
+import io.skep.model.EventPlace;
 import io.skep.model.Sha256;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -25,6 +26,7 @@ public final class StoredEvent {
   private final Supplier<byte[]> bytes;
   private final Function<StoredEvent, Object> decoder;
   private final byte @Nullable [] removed;
+  private final EventPlace place;
   private volatile @Nullable Object payload;
 
   /**
@@ -53,7 +55,8 @@ public final class StoredEvent {
         manifest,
         bytes,
         decoder,
-        null);
+        null,
+        EventPlace.LIVE);
   }
 
   private StoredEvent(
@@ -66,7 +69,9 @@ public final class StoredEvent {
       String manifest,
       Supplier<byte[]> bytes,
       Function<StoredEvent, Object> decoder,
-      byte @Nullable [] removed) {
+      byte @Nullable [] removed,
+      EventPlace place) {
+    this.place = place;
     this.index = index;
     this.term = term;
     this.writtenAt = writtenAt;
@@ -93,7 +98,28 @@ public final class StoredEvent {
           throw new EventUnreadableException(this + ": the retention has removed its content");
         },
         self -> new EmptiedEvent(HexFormat.of().formatHex(digest), type()),
-        digest.clone());
+        digest.clone(),
+        place);
+  }
+
+  /** Returns the same event in another place. */
+  public StoredEvent placed(EventPlace other) {
+    return new StoredEvent(
+        index,
+        term,
+        writtenAt,
+        persistenceId,
+        sequenceNr,
+        serializerId,
+        manifest,
+        bytes,
+        decoder,
+        removed,
+        other);
+  }
+
+  public EventPlace place() {
+    return place;
   }
 
   /** Creates an event that is not serialized, for logs in memory. */

@@ -103,6 +103,23 @@ public interface SwarmJournal extends AutoCloseable {
    */
   CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes);
 
+  /** Whether this journal supports {@link #remove}. */
+  default boolean canArchive() {
+    return false;
+  }
+
+  /**
+   * Moves the start of the log forward, and deletes events up to it without a trace. An entity that
+   * loses its last event is forgotten.
+   *
+   * @param indexes at most a few thousand, in order. The first call for a start must name none, so
+   *     that readers know of the gaps before there are any
+   * @return fails if this manager is not the leader, or if the journal is unavailable
+   */
+  default CompletionStage<?> remove(LogStart start, List<Long> indexes) {
+    throw new UnsupportedOperationException("this journal has no archive");
+  }
+
   /**
    * The size of the stored events in bytes, without what the retention has removed; empty if the
    * events are not stored on this manager.

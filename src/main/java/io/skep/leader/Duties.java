@@ -4,6 +4,7 @@ import io.skep.agent.csi.VolumeDrivers;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.output.LastOutput;
+import io.skep.audit.retention.HistoryArchiver;
 import io.skep.audit.retention.Retention;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
@@ -75,6 +76,7 @@ public final class Duties {
       NodeClocks clocks,
       RefusalLimit refusals,
       RetentionSettings retention,
+      HistoryArchiver.Local archive,
       Optional<TrailConfig> trail,
       List<Discovery> places,
       CompletionStage<LastOutput> output,
@@ -295,6 +297,7 @@ public final class Duties {
                           term.view(),
                           term.timed(),
                           manager.retention(),
+                          manager.archive(),
                           term.clock(),
                           ended);
                   return () -> report.waits(retention.round());

@@ -12,7 +12,7 @@ import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
@@ -146,8 +146,8 @@ public final class LeaderCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
-    return lead(commands -> commands.history(removed, meta));
+  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
+    return lead(commands -> commands.history(event, meta));
   }
 
   @Override

@@ -109,7 +109,7 @@ public final class TermActors {
                 settings.entityIdle(),
                 settings.maximumWaiting(),
                 open,
-                new ViewStates(view, journal.log()::lastIndex),
+                new ViewStates(view, journal.log()::lastIndex, journal.log()::isShortened),
                 first),
             "entities",
             DispatcherSelector.fromConfig("skep-entities-dispatcher"));

@@ -43,7 +43,7 @@ public enum EntityKind {
   ACCESS("access"),
   /** An exec, or another way into a container. */
   EXEC("exec"),
-  /** The retention, which removes the history of objects that are gone; there is one. */
+  /** What the retention has removed, or moved to the archive. */
   HISTORY("history"),
   /** The terms of the managers' leaders, which the journal itself writes down. */
   TERM("skep");

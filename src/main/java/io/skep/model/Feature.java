@@ -70,6 +70,7 @@ public enum Feature {
   START_AFTER(4, "label io.skep.start-after"),
   /** Earlier nodes would look for the image in a registry. */
   IMAGE_SENDING(4, "an image that is pinned by its ID", "it goes by its name, and is not sent"),
+  ARCHIVE(4, "the archive of old history", "no history is archived or removed if one is set"),
   MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
 
   private final int format;

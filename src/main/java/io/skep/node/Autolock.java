@@ -1,12 +1,13 @@
 package io.skep.node;
 
 import io.skep.entity.cluster.Cluster;
-import io.skep.entity.cluster.ClusterEvent;
+import io.skep.model.EntityKind;
 import io.skep.model.Sealed;
 import io.skep.state.LiveView;
 import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +26,8 @@ public final class Autolock implements AutoCloseable {
     this.nodeKeys = nodeKeys;
     this.live = live;
     this.listener =
-        (view, events) -> {
-          if (events.stream().anyMatch(e -> e.recorded().event() instanceof ClusterEvent)) {
-            Thread.ofVirtual().name("lock").start(this::apply);
-          }
-        };
+        ViewListener.of(
+            Set.of(EntityKind.SWARM), (_, _) -> Thread.ofVirtual().name("lock").start(this::apply));
     live.listen(listener);
     apply();
   }

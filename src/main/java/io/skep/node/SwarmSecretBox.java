@@ -2,15 +2,10 @@ package io.skep.node;
 
 import io.skep.ca.PayloadKeys;
 import io.skep.ca.SecretCipher;
-import io.skep.entity.config.ConfigEvent;
-import io.skep.entity.deployment.DeploymentEvent.DeploymentEnded;
-import io.skep.entity.secret.SecretEvent;
-import io.skep.entity.subscription.SubscriptionEvent;
-import io.skep.model.EmptiedEvent;
-import io.skep.model.EntityKind;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import io.skep.model.SecretBox;
+import io.skep.state.DestroyedKeys;
 import io.skep.state.LoggedEvent;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +64,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */
   public void follow(List<LoggedEvent> events) {
-    List<String> gone = events.stream().flatMap(SwarmSecretBox::gone).distinct().toList();
+    List<String> gone = events.stream().flatMap(DestroyedKeys::after).distinct().toList();
     if (!gone.isEmpty()) {
       left.addAndGet(gone.size());
       synchronized (condemned) {
@@ -78,28 +72,6 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
       }
       shredder.execute(this::shred);
     }
-  }
-
-  private static Stream<String> gone(LoggedEvent logged) {
-    if (logged.recorded().event() instanceof DeploymentEnded ended) {
-      return ended.discarded().stream();
-    }
-    return isGone(logged) ? Stream.of(logged.persistenceId()) : Stream.empty();
-  }
-
-  /**
-   * Whether the object of an event, which has a key, is removed. This manager may have been down
-   * then, and the retention may have removed the content of the event since.
-   */
-  private static boolean isGone(LoggedEvent logged) {
-    return switch (logged.recorded().event()) {
-      case SecretEvent.SecretRemoved removed -> true;
-      case ConfigEvent.ConfigRemoved removed -> true;
-      case SubscriptionEvent.SubscriptionRemoved removed -> true;
-      case EmptiedEvent emptied ->
-          logged.kind() == EntityKind.SECRET || logged.kind() == EntityKind.CONFIG;
-      default -> false;
-    };
   }
 
   /** Whether the keys of all objects removed so far are destroyed. */

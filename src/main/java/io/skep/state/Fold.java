@@ -12,7 +12,8 @@ import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeDecider;
 import io.skep.entity.node.NodeEvent;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
+import io.skep.entity.retention.StateRecorded;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceDecider;
@@ -48,6 +49,22 @@ final class Fold {
   private Fold() {}
 
   static SwarmView apply(SwarmView before, LoggedEvent logged) {
+    if (logged.isJump()) {
+      return logged.archivedState().orElseThrow().view();
+    }
+    return switch (logged.place()) {
+      case LIVE -> applied(before, logged);
+      case KEPT -> incomplete(applied(incomplete(before, logged), logged), logged);
+      case DETACHED -> incomplete(before, logged);
+    };
+  }
+
+  /** Among the archived events, a view has only the objects that were kept. */
+  private static SwarmView incomplete(SwarmView view, LoggedEvent logged) {
+    return view.withHorizon(logged.index(), view.horizon().ahead(true));
+  }
+
+  private static SwarmView applied(SwarmView before, LoggedEvent logged) {
     SwarmView view = ClockShift.forEvent(before, logged);
     SwarmView next =
         logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
@@ -75,7 +92,7 @@ final class Fold {
       case DEPLOYMENT ->
           view.shared().deployments().with(logged, (DeploymentEvent) event).in(view, logged);
       case MOVE -> Moves.apply(view, logged, (MoveEvent) event);
-      case HISTORY -> horizon(view, logged, (HistoryRemoved) event);
+      case HISTORY -> horizon(view, logged, (HistoryEvent) event);
       case ACCESS ->
           view.withPolicy(
               logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
@@ -83,13 +100,14 @@ final class Fold {
     };
   }
 
-  private static SwarmView horizon(SwarmView v, LoggedEvent logged, HistoryRemoved event) {
-    return v.shared()
-        .deployments()
-        .after(event.index())
-        .in(v, logged)
-        .withHorizon(
-            logged.index(), new Horizon(event.index(), event.time(), event.events(), false));
+  private static SwarmView horizon(SwarmView v, LoggedEvent logged, HistoryEvent event) {
+    return event instanceof StateRecorded
+        ? v.at(logged.index())
+        : v.shared()
+            .deployments()
+            .after(event.index())
+            .in(v, logged)
+            .withHorizon(logged.index(), v.horizon().after(event));
   }
 
   private static SwarmView cluster(SwarmView v, long index, ClusterEvent event, Meta meta) {

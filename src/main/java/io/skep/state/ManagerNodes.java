@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The managers among the nodes, found without a walk through all nodes. Thread-safe. */
 final class ManagerNodes {
@@ -22,6 +23,9 @@ final class ManagerNodes {
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof NodeEvent) {
         refresh(view, new NodeId(event.id()));
+      } else if (event.isJump()) {
+        Stream.concat(managers.keySet().stream(), view.nodes().keySet().stream())
+            .forEach(id -> refresh(view, id));
       }
     }
   }

@@ -10,11 +10,11 @@ public interface ViewListener {
   /** Handles the events that led to this view. */
   void changed(SwarmView view, List<LoggedEvent> events);
 
-  /** Returns a listener that passes on only the batches with an event of one of these kinds. */
+  /** Returns a listener that passes on only the batches that may change one of these kinds. */
   static ViewListener of(Set<EntityKind> kinds, ViewListener listener) {
     return (view, events) -> {
       for (LoggedEvent event : events) {
-        if (kinds.contains(event.kind())) {
+        if (kinds.contains(event.kind()) || event.isJump()) {
           listener.changed(view, events);
           return;
         }

@@ -38,7 +38,7 @@ final class BackupContentTest {
 
   @Test
   void aMissingOrMisplacedEventIsNamed() {
-    Backup.Header header = new Backup.Header(1, 2, KEYS, null);
+    Backup.Header header = new Backup.Header(1, 2, KEYS, null, null);
 
     assertThatThrownBy(() -> read(header, event(1, 1)))
         .hasMessageStartingWith("b.age is damaged: event 2 of 2 is missing");
@@ -59,7 +59,7 @@ final class BackupContentTest {
 
   @Test
   void largeEventsAreReadFewAtATime() throws IOException {
-    Backup.Header header = new Backup.Header(1, 3, KEYS, null);
+    Backup.Header header = new Backup.Header(1, 3, KEYS, null, null);
 
     assertThat(read(header, event(1, 8 << 20), event(2, 8 << 20), event(3, 1)))
         .containsExactly(2, 1);

@@ -42,7 +42,7 @@ public final class BackupTarget implements FuzzTarget {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (Object value :
         List.of(
-            new Backup.Header(1, 2, keys, null),
+            new Backup.Header(1, 2, keys, null, null),
             new CopiedEvent(1, 1, 5, "skep|term", 1, "w", "", TermOpened.SERIALIZER_ID, "", term),
             new CopiedEvent(
                 2, 1, 6, "task|a", 1, "w", "", 3, "x/1", EmptiedPayload.of(new byte[32])))) {

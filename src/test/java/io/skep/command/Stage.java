@@ -74,7 +74,8 @@ final class Stage implements AutoCloseable {
           return committed;
         };
     return kit.spawn(
-        EntityRouter.create(idle, maximumWaiting, open, new ViewStates(view, asked), first));
+        EntityRouter.create(
+            idle, maximumWaiting, open, new ViewStates(view, asked, _ -> false), first));
   }
 
   /** Gives commands that are created from now on a router without entities, as of a new leader. */

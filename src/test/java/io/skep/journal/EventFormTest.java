@@ -19,7 +19,7 @@ import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestEvent;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
@@ -77,10 +77,11 @@ final class EventFormTest {
                 NetworkEvent.class,
                 VolumeEvent.class,
                 SubscriptionEvent.class,
-                AccessEvent.class)
+                AccessEvent.class,
+                HistoryEvent.class)
             .flatMap(events -> Arrays.stream(events.getPermittedSubclasses()))
             .filter(Class::isRecord),
-        Stream.of(CommandRefused.class, HistoryRemoved.class, ContainerEntered.class));
+        Stream.of(CommandRefused.class, ContainerEntered.class));
   }
 
   static Stream<Path> goldenFiles() throws IOException {

@@ -329,4 +329,8 @@ final class AutomatedStory {
           file);
     }
   }
+
+  List<LoggedEvent> log() {
+    return swarm.log().log();
+  }
 }

@@ -36,7 +36,7 @@ import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
 import io.skep.entity.request.RequestDecider;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.retention.RetentionDecider;
 import io.skep.entity.secret.SecretDecider;
 import io.skep.entity.service.ServiceCommand;
@@ -216,8 +216,8 @@ public class InMemoryCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
-    return decide("history|swarm", new RetentionDecider(), removed, meta);
+  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
+    return decide("history|" + event.entity(), new RetentionDecider(), event, meta);
   }
 
   /** Stores an event of the swarm or a node that was decided elsewhere. */

@@ -32,6 +32,7 @@ public final class RetentionRoutes {
       json.put("time", horizon.time().toString());
     }
     json.put("removed", horizon.events());
+    json.put("archived", horizon.archived());
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 }

@@ -10,6 +10,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.EmptiedEvent;
+import io.skep.model.EventPlace;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceMode;
@@ -41,7 +42,7 @@ final class EventDerivation {
   Optional<SwarmEvent> next(LoggedEvent logged) {
     SwarmView before = view;
     Object event = logged.recorded().event();
-    if (event instanceof EmptiedEvent) {
+    if (event instanceof EmptiedEvent || logged.isJump() || logged.place() == EventPlace.DETACHED) {
       view = view.apply(logged);
       return Optional.empty();
     }

@@ -105,19 +105,23 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   /** Filters in the stream and not in the iterator, so that it can be cancelled between events. */
   private static Source<SwarmEvent, NotUsed> history(ActiveSwarm swarm, Instant since, long last) {
-    return Source.fromIterator(() -> events(swarm, last))
+    return Source.fromIterator(() -> events(swarm, since, last))
         .mapConcat(event -> event.stream().toList())
         .filter(event -> !event.time().isBefore(since))
         .withAttributes(ActorAttributes.dispatcher("pekko.actor.default-blocking-io-dispatcher"));
   }
 
-  private static Iterator<Optional<SwarmEvent>> events(ActiveSwarm swarm, long last) {
-    EventDerivation derivation = new EventDerivation(SwarmView.empty());
-    return logged(swarm, last).map(derivation::next).iterator();
+  private static Iterator<Optional<SwarmEvent>> events(
+      ActiveSwarm swarm, Instant since, long last) {
+    SwarmView start =
+        swarm
+            .view()
+            .before(last, since.isAfter(Instant.EPOCH) ? since.minusNanos(1) : Instant.EPOCH);
+    return logged(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
   }
 
-  /** Returns all events of the swarm's log up to this index. */
-  static Stream<LoggedEvent> logged(ActiveSwarm swarm, long last) {
-    return swarm.history().all().takeWhile(event -> event.index() <= last);
+  /** Returns the events of the swarm's log after one index and up to another. */
+  static Stream<LoggedEvent> logged(ActiveSwarm swarm, long after, long last) {
+    return swarm.history().from(after).takeWhile(event -> event.index() <= last);
   }
 }

@@ -62,7 +62,7 @@ final class SwarmFollower {
     leave();
     EventDerivation derivation = new EventDerivation(SwarmView.empty());
     SwarmView start = follow(swarm, ignored -> derivation);
-    LoggedSwarmEvents.logged(swarm, start.index()).forEach(event -> offer(derivation, event));
+    LoggedSwarmEvents.logged(swarm, 0, start.index()).forEach(event -> offer(derivation, event));
   }
 
   private SwarmView follow(ActiveSwarm swarm, Function<SwarmView, EventDerivation> derivations) {

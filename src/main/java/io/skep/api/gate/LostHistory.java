@@ -18,6 +18,13 @@ public final class LostHistory {
    */
   public static void requireKept(SwarmView now, long index) {
     Horizon horizon = now.horizon();
+    if (index < horizon.archived()) {
+      throw new ApiException(
+          GONE,
+          ("the swarm right after event %d is only in the archive, which 'skep at --archive' reads"
+                  + " (expected: event %d of %s, or later)")
+              .formatted(index, horizon.index(), horizon.time()));
+    }
     if (index < horizon.index()) {
       throw new ApiException(
           GONE,
@@ -39,6 +46,9 @@ public final class LostHistory {
         404,
         horizon.index() == 0
             ? words
-            : words + " (what was removed before " + horizon.time() + " is not kept)");
+            : words
+                + " (what was removed before "
+                + horizon.time()
+                + (horizon.isOfArchive() ? " is only in the archive)" : " is not kept)"));
   }
 }

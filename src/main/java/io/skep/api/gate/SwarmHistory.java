@@ -83,6 +83,11 @@ public interface SwarmHistory extends StoredEvents {
       }
 
       @Override
+      public long archived() {
+        return all.archived();
+      }
+
+      @Override
       public Stream<LoggedEvent> of(String persistenceId) {
         return all.of(persistenceId).peek(event -> request.requireClient());
       }
@@ -105,6 +110,11 @@ public interface SwarmHistory extends StoredEvents {
       @Override
       public List<StoredEvent> stored(long index, int limit) {
         return eventHistory.stored(index, limit);
+      }
+
+      @Override
+      public long archived() {
+        return eventHistory.archived();
       }
 
       @Override

@@ -97,7 +97,16 @@ public final class RevisionRoutes {
       throw LostHistory.notFound(view, "service " + asked + " not found");
     }
     ServiceId id = new ServiceId(found.id());
-    ServiceRevisions revisions = revisions(history, view, id);
+    boolean needsView = found.isRemoved() && history.eventsOf(found.persistenceId()).isShortened();
+    ServiceRevisions revisions =
+        revisions(
+            history,
+            needsView
+                ? swarm
+                    .view()
+                    .at(found.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE))
+                : view,
+            id);
     RevisionPage page =
         paged
             .map(query -> revisions.page(query.before(), query.limit(), query.fold()))
@@ -189,9 +198,13 @@ public final class RevisionRoutes {
             () ->
                 new ApiException(
                     GONE,
-                    ("revision %d of service %s was a run or a scaling, which the retention has removed"
-                            + " (expected: one that 'skep revisions' lists)")
-                        .formatted(number, service.value().name())));
+                    "revision %d of service %s %s (expected: one that 'skep revisions' lists)"
+                        .formatted(
+                            number,
+                            service.value().name(),
+                            view.horizon().isOfArchive()
+                                ? "is in the archive"
+                                : "was a run or a scaling, which the retention has removed")));
   }
 
   /** Parses the revision that a rollback names; throws {@link ApiException} 400. */

@@ -23,7 +23,7 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
   /** Returns the commands that ended at a time or later. */
   List<StackCommand> since(Instant time) {
     List<StackRequest> found = new ArrayList<>();
-    for (long until = last; until > 0; until -= SwarmHistory.PAGE) {
+    for (long until = last; until > history.archived(); until -= SwarmHistory.PAGE) {
       Instant reached = readPage(until, stack -> true, found);
       if (reached.isBefore(time.minus(StackCommand.PAUSE)) && isWhole(found, reached)) {
         break;
@@ -42,7 +42,9 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
   /** The same among those that ended after the event with an index. */
   Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted, long after) {
     List<StackRequest> found = new ArrayList<>();
-    for (long until = last; until > after; until -= SwarmHistory.PAGE) {
+    for (long until = last;
+        until > Math.max(after, history.archived());
+        until -= SwarmHistory.PAGE) {
       Instant reached = readPage(until, stack::equals, found);
       if (isWhole(found, reached) && StackCommand.among(found).stream().anyMatch(wanted)) {
         break;
@@ -84,7 +86,7 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
   private Instant readPage(long until, Predicate<String> stacks, List<StackRequest> found) {
     List<StackRequest> here = new ArrayList<>();
     Instant began = Instant.MAX;
-    for (long read = Math.max(0, until - SwarmHistory.PAGE); read < until; ) {
+    for (long read = Math.max(history.archived(), until - SwarmHistory.PAGE); read < until; ) {
       List<LoggedEvent> events = history.after(read, (int) (until - read));
       for (LoggedEvent event : events) {
         if (event.index() <= until) {

@@ -166,8 +166,9 @@ public final class UndoRoutes {
   private static List<Long> eventsOf(SwarmHistory history, long last, String id) {
     List<Long> found = new ArrayList<>();
     long until = last;
-    while (until > 0) {
-      long from = Math.max(0, until - SwarmHistory.PAGE);
+    long archived = history.archived();
+    while (until > archived) {
+      long from = Math.max(archived, until - SwarmHistory.PAGE);
 
       List<Long> here = between(history, from, until, id);
       if (here.isEmpty() && !found.isEmpty()) {

@@ -1,17 +1,20 @@
 package io.skep.audit.eventtree;
 
-import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.history.ArchiveRecord;
 import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
 import io.skep.audit.proof.VerifierKey;
 import io.skep.journal.EventLog;
+import io.skep.journal.LogStart;
 import io.skep.journal.StoredEvent;
+import io.skep.model.EventPlace;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +64,13 @@ public final class EventTree implements AutoCloseable {
 
   private void follow(List<StoredEvent> events) {
     try {
+      if (events.getFirst().place() != EventPlace.LIVE) {
+        return;
+      }
+      if (events.getFirst().persistenceId().equals(LogStart.PERSISTENCE_ID)) {
+        jumpTo(events.getFirst().index());
+        return;
+      }
       List<Hash> leaves = events.stream().map(EventTree::leaf).toList();
       long known = files.range().size() - events.getFirst().index() + 1;
       if (known < 0) {
@@ -70,11 +80,25 @@ public final class EventTree implements AutoCloseable {
       if (known > 0) {
         requireSame(events.getFirst().index(), leaves.getFirst());
       }
-      add(leaves.subList((int) known, leaves.size()));
+      write(() -> files.append(leaves.subList((int) known, leaves.size())));
+      long archived = log.archived();
+      if (archived > files.start() && archived <= files.range().size()) {
+        write(() -> files.dropUpTo(archived));
+      }
       gather();
     } catch (RuntimeException e) {
       report(String.valueOf(e.getMessage()));
       throw e;
+    }
+  }
+
+  /**
+   * A manager that lacks events of the archive goes on from the hashes that the log has recorded.
+   */
+  private void jumpTo(long archived) {
+    if (files.range().size() < archived) {
+      byte[] edge = Base64.getDecoder().decode(ArchiveRecord.in(log, archived).state().tree());
+      write(() -> files.restartAt(archived, edge));
     }
   }
 
@@ -104,11 +128,15 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  /** Adds leaves; if the disk is full, as soon as it is not any more. */
-  private void add(List<Hash> leaves) {
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  /** Changes the files; if the disk is full, as soon as it is not any more. */
+  private void write(Change change) {
     for (boolean isRetried = false; !closed; isRetried = true) {
       try {
-        append(leaves);
+        attempt(change);
         return;
       } catch (IOException e) {
         if (!isRetried) {
@@ -120,8 +148,8 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  private synchronized void append(List<Hash> leaves) throws IOException {
-    files.append(leaves);
+  private synchronized void attempt(Change change) throws IOException {
+    change.run();
     trouble = "";
     notifyAll();
   }
@@ -167,14 +195,13 @@ public final class EventTree implements AutoCloseable {
           "the log ends at event %d, but this manager had %d events before: the end was removed"
               .formatted(log.lastIndex(), range.size()));
     }
-    String checkpoint = new Checkpoint(key().name(), range.size(), range.root()).signed(signer);
-    return new SignedTree(range.size(), checkpoint, key(), files, new LogPages(log));
+    return new SignedTree(range, signer, files, log);
   }
 
-  /** The hashes of a tile; empty if the tree does not have all of them yet. */
+  /** The hashes of a tile; empty if the tree does not have all of them yet, or any more. */
   public Optional<byte[]> tile(int level, TilePath tile) {
     long end = tile.index() * TilePath.WIDTH + tile.width();
-    return end <= TreeFiles.count(files.range().size(), level)
+    return end <= TreeFiles.count(files.range().size(), level) && files.has(level, tile)
         ? Optional.of(files.tile(level, tile))
         : Optional.empty();
   }
@@ -185,7 +212,7 @@ public final class EventTree implements AutoCloseable {
    */
   public Optional<byte[]> entries(TilePath tile) {
     long first = tile.index() * TilePath.WIDTH + 1;
-    if (first + tile.width() - 1 > files.range().size()) {
+    if (first + tile.width() - 1 > files.range().size() || first <= log.archived()) {
       return Optional.empty();
     }
     ByteArrayOutputStream entries = new ByteArrayOutputStream();

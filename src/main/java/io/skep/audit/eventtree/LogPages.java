@@ -12,6 +12,9 @@ record LogPages(EventLog log) {
     long next = first;
     while (next < first + count) {
       List<StoredEvent> page = log.read(next - 1, (int) (first + count - next));
+      if (next <= log.archived()) {
+        throw TreeUnavailableException.archived(log.archived());
+      }
       if (page.isEmpty() || page.getFirst().index() != next) {
         throw new TreeUnavailableException("event " + next + " is not in the log any more");
       }

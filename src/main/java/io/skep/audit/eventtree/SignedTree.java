@@ -1,25 +1,44 @@
 package io.skep.audit.eventtree;
 
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.MerkleProof;
-import io.skep.audit.proof.VerifierKey;
+import io.skep.audit.proof.SignerKey;
+import io.skep.journal.EventLog;
 import java.util.Base64;
 import java.util.List;
 
 /** The tree at the size of a checkpoint. It does not change any more. */
 public final class SignedTree {
   private final long size;
+  private final Hash root;
   private final String checkpoint;
-  private final VerifierKey key;
+  private final SignerKey signer;
   private final TreeFiles files;
-  private final LogPages log;
+  private final EventLog log;
 
-  SignedTree(long size, String checkpoint, VerifierKey key, TreeFiles files, LogPages log) {
-    this.size = size;
-    this.checkpoint = checkpoint;
-    this.key = key;
+  SignedTree(CompactRange range, SignerKey signer, TreeFiles files, EventLog log) {
+    this.size = range.size();
+    this.root = range.root();
+    this.checkpoint = new Checkpoint(signer.verifier().name(), size, root).signed(signer);
+    this.signer = signer;
     this.files = files;
     this.log = log;
+  }
+
+  /** Returns the tree as it was with fewer events, but not fewer than the archive has. */
+  public SignedTree at(long earlier) {
+    return new SignedTree(files.rangeAt(earlier), signer, files, log);
+  }
+
+  public Hash root() {
+    return root;
+  }
+
+  /** Returns the hashes with which a manager can continue this tree without its events. */
+  public byte[] edge() {
+    return files.edge(size);
   }
 
   /** The signed checkpoint, as in C2SP {@code tlog-checkpoint}. */
@@ -35,6 +54,11 @@ public final class SignedTree {
    * @throws IllegalArgumentException if there are fewer events now
    */
   public String forWitness(long old) {
+    if (old > 0 && old < log.archived()) {
+      throw new IllegalArgumentException(
+          "old: %d (expected: at least %d, as the earlier events are in the archive; 'skep verify --archive' checks them)"
+              .formatted(old, log.archived()));
+    }
     return "old "
         + old
         + "\n"
@@ -50,15 +74,23 @@ public final class SignedTree {
    * @throws IllegalArgumentException if there is no such event
    */
   public String proofOf(long index) {
-    if (index < 1 || index > size) {
-      throw new IllegalArgumentException("event: " + index + " (expected: 1 to " + size + ")");
+    long archived = log.archived();
+    if (index <= archived || index > size) {
+      throw new IllegalArgumentException(
+          "event: %d (expected: %d to %d%s)"
+              .formatted(
+                  index,
+                  archived + 1,
+                  size,
+                  archived == 0 ? "" : "; the earlier ones are in the archive"));
     }
     String path = lines(MerkleProof.inclusion(index - 1, size, files));
     StringBuilder leaf = new StringBuilder();
-    log.read(
-        index,
-        1,
-        event -> leaf.append(Base64.getEncoder().encodeToString(event.event().toBytes())));
+    new LogPages(log)
+        .read(
+            index,
+            1,
+            event -> leaf.append(Base64.getEncoder().encodeToString(event.event().toBytes())));
     return "c2sp.org/tlog-proof@v1\nextra "
         + leaf
         + "\nindex "
@@ -75,8 +107,8 @@ public final class SignedTree {
     return lines.toString();
   }
 
-  /** All events of the tree as a file that can be verified on its own. */
+  /** All events of the tree after the archive, as a file that can be verified on its own. */
   public Export export() {
-    return new Export(size, checkpoint, key, files, log);
+    return new Export(size, checkpoint, signer, files, log);
   }
 }

@@ -9,13 +9,18 @@ import io.skep.files.Directories;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,11 +33,17 @@ import org.slf4j.LoggerFactory;
  * <p>The file {@code frontier} says up to which size they are on the disk for certain. After a
  * crash the tree continues from there, and whatever follows in the other files is overwritten. One
  * thread may add; any may read.
+ *
+ * <p>Once events have moved to an archive, each level begins with the tile in which the first event
+ * after them is. That is enough for the root, and for proofs about later events.
  */
 final class TreeFiles implements SubtreeHashes {
   private static final Logger LOG = LoggerFactory.getLogger(TreeFiles.class);
   private static final String FRONTIER = "frontier";
   private static final String FORMAT = "skep-tree/1";
+
+  /** The format of a tree with a start. */
+  private static final String SHORTENED = "skep-tree/2";
 
   /** How many leaves may be hashed again after a crash. */
   private static final long UNSAVED = 1 << 14;
@@ -41,7 +52,11 @@ final class TreeFiles implements SubtreeHashes {
   private volatile CompactRange range;
   private long saved;
 
-  private TreeFiles(Path folder, CompactRange range) {
+  /** How many leaves are in the archive; whole tiles. */
+  private volatile long start;
+
+  private TreeFiles(Path folder, long start, CompactRange range) {
+    this.start = start;
     this.folder = folder;
     this.range = range;
     this.saved = range.size();
@@ -53,7 +68,7 @@ final class TreeFiles implements SubtreeHashes {
     Path frontier = folder.resolve(FRONTIER);
     if (Files.exists(frontier)) {
       try {
-        TreeFiles found = new TreeFiles(folder, read(Files.readString(frontier)));
+        TreeFiles found = read(folder, Files.readString(frontier).lines().toList());
         found.check();
         return found;
       } catch (IllegalArgumentException | UncheckedIOException damaged) {
@@ -61,30 +76,102 @@ final class TreeFiles implements SubtreeHashes {
             "the tree in {} is damaged and will be built anew: {}", folder, damaged.toString());
       }
     }
-    return new TreeFiles(folder, CompactRange.empty());
+    return new TreeFiles(folder, 0, CompactRange.empty());
   }
 
-  private static CompactRange read(String text) {
-    List<String> lines = text.lines().toList();
-    if (lines.size() < 2 || !lines.getFirst().equals(FORMAT)) {
+  private static TreeFiles read(Path folder, List<String> lines) {
+    int head = lines.indexOf(SHORTENED) == 0 ? 3 : 2;
+    if (lines.size() < head || (head == 2 && !lines.getFirst().equals(FORMAT))) {
       throw new IllegalArgumentException(FRONTIER + " (expected: " + FORMAT + ")");
     }
-    return CompactRange.of(
-        Long.parseLong(lines.get(1)), lines.stream().skip(2).map(Hash::parse).toList());
+    return new TreeFiles(
+        folder,
+        head == 2 ? 0 : Long.parseLong(lines.get(1)),
+        CompactRange.of(
+            Long.parseLong(lines.get(head - 1)),
+            lines.stream().skip(head).map(Hash::parse).toList()));
   }
 
   /** Compares the end of each file with the frontier. */
   private void check() {
-    long size = range.size();
-    long start = 0;
-    for (Hash peak : range.peaks()) {
-      int height = Long.SIZE - 1 - Long.numberOfLeadingZeros(size - start);
-      if (!hash(height, start >> height).equals(peak)) {
-        throw new IllegalArgumentException(
-            "the hashes up to leaf " + (start + (1L << height)) + " differ from the frontier");
-      }
-      start += 1L << height;
+    if (!rangeAt(range.size()).peaks().equals(range.peaks())) {
+      throw new IllegalArgumentException(
+          "the hashes up to leaf " + range.size() + " differ from the frontier");
     }
+  }
+
+  /** The tree as it was at a size, which is not below the start. */
+  CompactRange rangeAt(long size) {
+    List<Hash> peaks = new ArrayList<>();
+    for (long done = 0; done < size; ) {
+      int height = Long.SIZE - 1 - Long.numberOfLeadingZeros(size - done);
+      peaks.add(hash(height, done >> height));
+      done += 1L << height;
+    }
+    return CompactRange.of(size, peaks);
+  }
+
+  long start() {
+    return start;
+  }
+
+  /** The incomplete tiles of all levels at a size, the lowest first, for {@link #restartAt}. */
+  byte[] edge(long size) {
+    ByteArrayOutputStream edge = new ByteArrayOutputStream();
+    for (int level = 0; count(size, level) > 0; level++) {
+      edge.writeBytes(
+          read(level, firstOfTile(size, level), (int) (count(size, level) % TilePath.WIDTH)));
+    }
+    return edge.toByteArray();
+  }
+
+  /** Drops the hashes that only the leaves up to a size need. The tree must have that size. */
+  void dropUpTo(long size) throws IOException {
+    for (int level = 0; count(range.size(), level) > 0; level++) {
+      try (FileChannel in = FileChannel.open(file(level));
+          OutputStream out = Files.newOutputStream(file(level, size))) {
+        in.position((firstOfTile(size, level) - firstOfTile(start, level)) * Hash.BYTES);
+        Channels.newInputStream(in).transferTo(out);
+      }
+    }
+    begin(size, range.size());
+  }
+
+  /** Replaces a tree that ends before a size by one with just that size. */
+  void restartAt(long size, byte[] edge) throws IOException {
+    int at = 0;
+    for (int level = 0; count(size, level) > 0; level++) {
+      int length = (int) (count(size, level) % TilePath.WIDTH) * Hash.BYTES;
+      Files.write(file(level, size), Arrays.copyOfRange(edge, at, at + length));
+      at += length;
+    }
+    begin(size, size);
+  }
+
+  /** Changes to the files of another start, and deletes all others once that is saved. */
+  private void begin(long next, long size) throws IOException {
+    synchronized (this) {
+      start = next;
+      range = rangeAt(size);
+    }
+    saved = 0;
+    save();
+    try (DirectoryStream<Path> levels = Files.newDirectoryStream(folder, "level-*")) {
+      for (Path level : levels) {
+        if (!level.toString().endsWith(".from-" + next)) {
+          Files.delete(level);
+        }
+      }
+    }
+  }
+
+  private static long firstOfTile(long size, int level) {
+    return count(size, level) / TilePath.WIDTH * TilePath.WIDTH;
+  }
+
+  /** Whether a tile is not before the start. */
+  boolean has(int level, TilePath tile) {
+    return tile.index() * TilePath.WIDTH >= firstOfTile(start, level);
   }
 
   /** The tree without its inner hashes. It does not change any more. */
@@ -120,7 +207,7 @@ final class TreeFiles implements SubtreeHashes {
     try (FileChannel out =
         FileChannel.open(file(level), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       ByteBuffer left = ByteBuffer.wrap(hashes);
-      long position = count(range.size(), level) * Hash.BYTES;
+      long position = (count(range.size(), level) - firstOfTile(start, level)) * Hash.BYTES;
       while (left.hasRemaining()) {
         position += out.write(left, position);
       }
@@ -138,7 +225,9 @@ final class TreeFiles implements SubtreeHashes {
     for (int level = 0; count(all.size(), level) > 0; level++) {
       Directories.sync(file(level));
     }
-    StringBuilder text = new StringBuilder(FORMAT + "\n" + all.size() + "\n");
+    StringBuilder text =
+        new StringBuilder(
+            (start == 0 ? FORMAT : SHORTENED + "\n" + start) + "\n" + all.size() + "\n");
     all.peaks().forEach(peak -> text.append(peak).append('\n'));
     AtomicFile.replace(
         folder.resolve(FRONTIER),
@@ -148,7 +237,11 @@ final class TreeFiles implements SubtreeHashes {
   }
 
   private Path file(int level) {
-    return folder.resolve("level-" + level);
+    return file(level, start);
+  }
+
+  private Path file(int level, long from) {
+    return folder.resolve("level-" + level + (from == 0 ? "" : ".from-" + from));
   }
 
   /** How many hashes a level has in a tree of this size. */
@@ -166,11 +259,15 @@ final class TreeFiles implements SubtreeHashes {
     return read(level, tile.index() * TilePath.WIDTH, tile.width());
   }
 
-  private byte[] read(int level, long first, int count) {
+  private synchronized byte[] read(int level, long first, int count) {
+    long offset = first - firstOfTile(start, level);
+    if (offset < 0) {
+      throw TreeUnavailableException.archived(start);
+    }
     ByteBuffer hashes = ByteBuffer.allocate(count * Hash.BYTES);
     try (FileChannel in = FileChannel.open(file(level), StandardOpenOption.READ)) {
       while (hashes.hasRemaining()) {
-        if (in.read(hashes, first * Hash.BYTES + hashes.position()) < 0) {
+        if (in.read(hashes, offset * Hash.BYTES + hashes.position()) < 0) {
           throw new EOFException(file(level) + " ends before hash " + (first + count));
         }
       }

@@ -9,4 +9,10 @@ public final class TreeUnavailableException extends RuntimeException {
   TreeUnavailableException(String message) {
     super(message);
   }
+
+  /** Returns the error of a reader that the archive has overtaken. */
+  static TreeUnavailableException archived(long index) {
+    return new TreeUnavailableException(
+        "the events up to " + index + " have just moved to the archive");
+  }
 }

@@ -246,8 +246,7 @@ public final class CauseChain {
             task.desired(),
             task.notBefore(),
             task.replaces());
-    return new LoggedEvent(
-        event.index(), event.persistenceId(), new Recorded<>(event.recorded().meta(), same));
+    return event.with(new Recorded<>(event.recorded().meta(), same));
   }
 
   private static <T> T shared(T value, T known) {

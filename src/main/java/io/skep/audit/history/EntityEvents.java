@@ -1,8 +1,11 @@
 package io.skep.audit.history;
 
+import io.skep.audit.history.NumberRanges.Range;
 import io.skep.journal.StoredEvent;
+import io.skep.model.EventPlace;
 import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,9 +22,51 @@ public interface EntityEvents {
   /** Returns the events within two inclusive bounds, in order and read lazily. */
   Stream<StoredEvent> between(long from, long to);
 
+  /** Whether some of them are in the archive. The first and the latest are then kept. */
+  default boolean isShortened() {
+    return false;
+  }
+
+  /** Returns the lowest number from which none is in the archive. */
+  default long unbrokenFrom() {
+    if (!isShortened()) {
+      return 1;
+    }
+    long first = 1;
+    long before = 0;
+    for (Iterator<StoredEvent> all = between(1, last()).iterator(); all.hasNext(); ) {
+      StoredEvent event = all.next();
+      first = event.sequenceNr() == before + 1 ? first : event.sequenceNr();
+      before = event.sequenceNr();
+      if (event.place() == EventPlace.LIVE) {
+        break;
+      }
+    }
+    return first;
+  }
+
+  /** Returns those from a number on. */
+  default EntityEvents since(long lowest) {
+    EntityEvents all = this;
+    return new EntityEvents() {
+      @Override
+      public long last() {
+        return all.last();
+      }
+
+      @Override
+      public Stream<StoredEvent> between(long from, long to) {
+        return to < lowest ? Stream.empty() : all.between(Math.max(from, lowest), to);
+      }
+    };
+  }
+
   /** Returns the events from a number on, for a reader that mostly stops after a few. */
   default Stream<StoredEvent> from(long number) {
-    return NumberRanges.upwards(number, last()).flatMap(range -> between(range.from(), range.to()));
+    // Ranges would cross a long gap slowly.
+    return isShortened()
+        ? between(number, last())
+        : NumberRanges.upwards(number, last()).flatMap(range -> between(range.from(), range.to()));
   }
 
   /**
@@ -31,7 +76,10 @@ public interface EntityEvents {
    */
   default <T> Stream<T> backFrom(
       long number, long lowest, Function<StoredEvent, Optional<T>> taken) {
-    return NumberRanges.downwards(number, lowest)
+    long unbroken = Math.max(lowest, unbrokenFrom());
+    Range kept = new Range(lowest, Math.min(number, unbroken - 1));
+    return Stream.concat(NumberRanges.downwards(number, unbroken), Stream.of(kept))
+        .filter(range -> range.from() <= range.to())
         .flatMap(
             range ->
                 between(range.from(), range.to())
@@ -75,6 +123,11 @@ public interface EntityEvents {
       @Override
       public long last() {
         return all.last();
+      }
+
+      @Override
+      public boolean isShortened() {
+        return all.isShortened();
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.journal.EventLog;
+import io.skep.journal.LogStart;
 import io.skep.journal.StoredEvent;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
@@ -64,7 +65,10 @@ public final class EventHistory implements StoredEvents {
         return;
       }
       next.stream()
-          .filter(event -> event.index() <= last && selected.test(event))
+          .filter(
+              event ->
+                  event.index() <= last && !event.persistenceId().equals(LogStart.PERSISTENCE_ID))
+          .filter(selected)
           .map(LoggedEvents::of)
           .forEachOrdered(consumer);
       read = next.getLast().index();
@@ -74,6 +78,11 @@ public final class EventHistory implements StoredEvents {
   /** Returns the view before the event with this index, restored from the nearest snapshot. */
   public SwarmView before(LiveView live, long index) {
     return live.at(index - 1, after -> after(after, PAGE));
+  }
+
+  @Override
+  public long archived() {
+    return log.archived();
   }
 
   @Override
@@ -88,6 +97,11 @@ public final class EventHistory implements StoredEvents {
       @Override
       public long last() {
         return log.lastNumber(persistenceId);
+      }
+
+      @Override
+      public boolean isShortened() {
+        return log.isShortened(persistenceId);
       }
 
       @Override

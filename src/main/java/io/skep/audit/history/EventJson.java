@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.audit.difference.Difference;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import io.skep.state.LoggedEvent;
@@ -28,7 +28,7 @@ public final class EventJson {
           .addModule(new Jdk8Module())
           .addModule(
               new SimpleModule().addSerializer(new Hidden()).addSerializer(new HiddenBytes()))
-          .addMixIn(HistoryRemoved.class, WithoutDerived.class)
+          .addMixIn(HistoryEvent.class, WithoutState.class)
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .defaultPropertyInclusion(
@@ -38,9 +38,9 @@ public final class EventJson {
 
   private EventJson() {}
 
-  /** Omits the derived state, which may be large and says nothing to users. */
-  @JsonIgnoreProperties("derived")
-  private interface WithoutDerived {}
+  /** Omits the recorded state, which may be large and says nothing to users. */
+  @JsonIgnoreProperties({"derived", "part"})
+  private interface WithoutState {}
 
   private static final class Hidden extends StdSerializer<Sealed> {
     private static final long serialVersionUID = 1L;

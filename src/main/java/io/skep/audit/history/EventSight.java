@@ -83,8 +83,7 @@ public final class EventSight {
             null,
             back.toRevision(),
             back.addresses());
-    return new LoggedEvent(
-        event.index(), event.persistenceId(), new Recorded<>(event.recorded().meta(), without));
+    return event.with(new Recorded<>(event.recorded().meta(), without));
   }
 
   /** Returns a view with only what the client may read. No event may be applied to it. */

@@ -18,7 +18,9 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestServed;
+import io.skep.entity.retention.HistoryArchived;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.StateRecorded;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
@@ -33,6 +35,7 @@ import io.skep.journal.TermOpened;
 import io.skep.model.ConfigId;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.EventPlace;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -104,7 +107,11 @@ public record EventSummary(
   private static EventSummary of(SwarmView before, LoggedEvent logged, Differences specs) {
     SwarmView after = before.apply(logged);
     String by = new DisplayNames(after).who(logged.recorded().meta().principal());
+    boolean isDetached = logged.place() == EventPlace.DETACHED;
     return switch (logged.recorded().event()) {
+      case NodeEvent _, ServiceEvent _, ClusterEvent _, VolumeEvent _, SecretEvent _, ConfigEvent _
+          when isDetached ->
+          DetachedSummary.of(by, after, logged);
       case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event, specs);
       case ServiceEvent event ->
           service(by, before, after, new ServiceId(logged.id()), event, specs)
@@ -135,6 +142,11 @@ public record EventSummary(
       case HistoryRemoved event ->
           new EventSummary(
               by, "swarm", "", "history is complete from event " + event.index() + " on");
+      case StateRecorded event ->
+          new EventSummary(by, "swarm", "", "recorded its state after event " + event.index());
+      case HistoryArchived event ->
+          new EventSummary(
+              by, "swarm", "", "events up to " + event.index() + " are in the archive");
       case TermOpened event -> {
         String leader = new DisplayNames(after).node(new NodeId(event.node()));
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
@@ -232,7 +244,7 @@ public record EventSummary(
     };
   }
 
-  private static String shared(SwarmView before, SwarmView after, LoggedEvent logged) {
+  static String shared(SwarmView before, SwarmView after, LoggedEvent logged) {
     if (logged.kind() == EntityKind.SWARM) {
       return "swarm";
     }

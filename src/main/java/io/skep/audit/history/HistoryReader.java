@@ -3,12 +3,14 @@ package io.skep.audit.history;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.LogStart;
 import io.skep.journal.StoredEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.EventPlace;
 import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Where the retention has removed the content of events, the view lacks some parts. They were
  * recorded before, and are added to the event at the horizon, so that the view is exact from there
- * on. Thread-safe.
+ * on. In the same way, the stand-in for archived events gets the state after them. Thread-safe.
  */
 public final class HistoryReader {
   private static final String HORIZONS = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
@@ -27,26 +29,21 @@ public final class HistoryReader {
    */
   private static final int MANY = 100;
 
-  private final Supplier<List<StoredEvent>> horizons;
+  private final Function<String, List<StoredEvent>> entities;
   private volatile @Nullable HistoryRemoved newest;
 
   /** Creates it for this log. */
   public HistoryReader(EventLog log) {
-    this(() -> log.readEntity(HORIZONS));
+    this(log::readEntity);
   }
 
   /**
    * Creates it for events that are not in a log.
    *
-   * @param horizons returns those of them for which {@link #isHorizon} is true, in order
+   * @param entities returns the events of one of the retention's entities, in order
    */
-  public HistoryReader(Supplier<List<StoredEvent>> horizons) {
-    this.horizons = horizons;
-  }
-
-  /** Whether an event with this persistence id records a horizon. */
-  public static boolean isHorizon(String persistenceId) {
-    return persistenceId.equals(HORIZONS);
+  public HistoryReader(Function<String, List<StoredEvent>> entities) {
+    this.entities = entities;
   }
 
   /**
@@ -60,6 +57,16 @@ public final class HistoryReader {
     }
     List<LoggedEvent> read = new ArrayList<>(events.size());
     for (StoredEvent event : events) {
+      if (event.payload() instanceof LogStart start) {
+        read.add(
+            ArchiveRecord.among(entities.apply(ArchiveRecord.entity(start.index())), start.index())
+                .standIn());
+        continue;
+      }
+      if (event.place() != EventPlace.LIVE) {
+        read.add(LoggedEvents.of(event));
+        continue;
+      }
       HistoryRemoved horizon = newest;
       if (event.isEmptied()
           && isOfState(event)
@@ -85,7 +92,7 @@ public final class HistoryReader {
   }
 
   private HistoryRemoved horizonAfter(StoredEvent emptied) {
-    List<StoredEvent> records = horizons.get();
+    List<StoredEvent> records = entities.apply(HORIZONS);
     if (!records.isEmpty()
         && LoggedEvents.of(records.getLast()).recorded().event() instanceof HistoryRemoved last
         && last.index() >= emptied.index()) {

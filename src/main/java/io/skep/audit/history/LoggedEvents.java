@@ -20,19 +20,24 @@ public final class LoggedEvents {
    * journal as principal and the election as cause.
    */
   public static LoggedEvent of(StoredEvent stored) {
-    Object payload = stored.payload();
-    if (payload instanceof Recorded<?> recorded) {
-      return new LoggedEvent(stored.index(), stored.persistenceId(), recorded);
-    }
-    if (payload instanceof EmptiedEvent) {
-      Meta meta = new Meta(stored.writtenAt(), REMOVED, Cause.command("retention", "removed"));
-      return new LoggedEvent(stored.index(), stored.persistenceId(), new Recorded<>(meta, payload));
-    }
-    Meta meta =
-        new Meta(
-            stored.writtenAt(),
-            Principal.system("journal"),
-            Cause.command("term-" + stored.term(), "election"));
-    return new LoggedEvent(stored.index(), stored.persistenceId(), new Recorded<>(meta, payload));
+    return new LoggedEvent(
+        stored.index(), stored.persistenceId(), recorded(stored), null, stored.place(), null);
+  }
+
+  private static Recorded<?> recorded(StoredEvent stored) {
+    return switch (stored.payload()) {
+      case Recorded<?> recorded -> recorded;
+      case EmptiedEvent emptied ->
+          new Recorded<>(
+              new Meta(stored.writtenAt(), REMOVED, Cause.command("retention", "removed")),
+              emptied);
+      case Object own ->
+          new Recorded<>(
+              new Meta(
+                  stored.writtenAt(),
+                  Principal.system("journal"),
+                  Cause.command("term-" + stored.term(), "election")),
+              own);
+    };
   }
 }

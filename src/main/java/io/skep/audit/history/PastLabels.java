@@ -7,6 +7,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
 import io.skep.model.Immutable;
 import java.time.Instant;
 import java.util.HashMap;
@@ -74,7 +75,7 @@ final class PastLabels {
     long least = earlier == null ? 0 : earlier.number();
     long number = lastThat(events, least, event -> event.index() <= index);
     Optional<Map<String, String>> labels =
-        newest(events, number, least + 1)
+        newest(persistenceId, events, number, least + 1)
             .or(() -> earlier == null ? Optional.empty() : earlier.labels());
     if (spans.size() > REMEMBERED) {
       spans.clear();
@@ -92,15 +93,32 @@ final class PastLabels {
   /** The same for a time, by the managers' clocks. */
   Optional<Map<String, String>> at(String persistenceId, Instant time) {
     EntityEvents events = entities.apply(persistenceId);
-    return newest(events, lastThat(events, 0, event -> !event.writtenAt().isAfter(time)), 1);
+    return newest(
+        persistenceId, events, lastThat(events, 0, event -> !event.writtenAt().isAfter(time)), 1);
   }
 
-  private static Optional<Map<String, String>> newest(EntityEvents events, long from, long lowest) {
-    return from < lowest
-        ? Optional.empty()
-        : events
-            .backFrom(from, lowest, event -> givenBy(LoggedEvents.of(event).recorded().event()))
-            .findFirst();
+  /**
+   * A service may have gone to another team in the events that are in the archive. Its first labels
+   * after them then count, as its tasks of that time belong to the service.
+   */
+  private static Optional<Map<String, String>> newest(
+      String persistenceId, EntityEvents events, long from, long lowest) {
+    if (from < lowest) {
+      return Optional.empty();
+    }
+    long unbroken = EntityKind.of(persistenceId) == EntityKind.SERVICE ? events.unbrokenFrom() : 1;
+    return events
+        .backFrom(from, Math.max(lowest, unbroken), PastLabels::labels)
+        .findFirst()
+        .or(
+            () ->
+                unbroken > lowest
+                    ? events.from(unbroken).flatMap(each -> labels(each).stream()).findFirst()
+                    : Optional.empty());
+  }
+
+  private static Optional<Map<String, String>> labels(StoredEvent event) {
+    return givenBy(LoggedEvents.of(event).recorded().event());
   }
 
   /** Bisects the sequence numbers, of which the least is known to pass. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RevisionCursor {
   private final EntityEvents events;
+  private final long lowest;
   private Place place;
   private @Nullable Iterator<Step> earlier;
 
@@ -43,20 +44,23 @@ final class RevisionCursor {
     }
   }
 
-  RevisionCursor(EntityEvents events, Place start) {
+  /** Creates a cursor that goes no further back than the event with the lowest number. */
+  RevisionCursor(EntityEvents events, long lowest, Place start) {
+    this.lowest = lowest;
     this.events = events;
     this.place = start;
   }
 
   /** Goes to the newest revision up to this one that is kept; empty if there is none. */
   Optional<Place> backTo(long revision) {
-    return backTo(revision, 1);
+    return backTo(revision, lowest);
   }
 
   /** Goes to exactly this revision, without a search for an earlier one if it was removed. */
   Optional<Place> find(long revision) {
     earlier = null;
-    Optional<Place> found = backTo(revision, revision).filter(at -> at.revision() == revision);
+    Optional<Place> found =
+        backTo(revision, Math.max(lowest, revision)).filter(at -> at.revision() == revision);
     earlier = null;
     return found;
   }

@@ -56,7 +56,8 @@ public final class Revisions {
   /**
    * Like {@link #of}, for the events from that of a revision on.
    *
-   * @param lastChange finds the last earlier revision that has replaced the previous spec
+   * @param lastChange finds the last earlier revision that has replaced the previous spec; 0 if it
+   *     is in the archive
    */
   static Stream<Revision> from(long first, LongSupplier lastChange, Stream<LoggedEvent> history) {
     return history.gather(
@@ -151,9 +152,14 @@ public final class Revisions {
 
   /**
    * Returns the revision that a rollback restored: the one it names, or that of the previous spec.
+   * Null if the archive has that.
    */
-  private long target(ServiceRolledBack back) {
+  private @Nullable Long target(ServiceRolledBack back) {
     Long named = back.toRevision();
-    return named != null ? named : Math.max(1, lastChange.getAsLong() - 1);
+    if (named != null) {
+      return named;
+    }
+    long change = lastChange.getAsLong();
+    return change == 0 ? null : Math.max(1, change - 1);
   }
 }

@@ -30,31 +30,42 @@ public final class ServiceRevisions {
   private static final long EARLY = 100;
 
   private final EntityEvents events;
+  private final long lowest;
   private final long until;
   private final Place newest;
 
-  private ServiceRevisions(EntityEvents events, long until, Place newest) {
+  private ServiceRevisions(EntityEvents events, long lowest, long until, Place newest) {
+    this.lowest = lowest;
     this.events = events;
     this.until = until;
     this.newest = newest;
   }
 
-  /** Returns those of a service, which may be removed; empty if it has no events up to the view. */
-  public static Optional<ServiceRevisions> of(EntityEvents events, SwarmView view, ServiceId id) {
+  /**
+   * Returns those of a service; empty if it has no events up to the view. It may be removed, unless
+   * some of its events are in the archive.
+   */
+  public static Optional<ServiceRevisions> of(EntityEvents all, SwarmView view, ServiceId id) {
+    // Revisions are counted, which cannot be done across those in the archive.
+    long lowest = all.unbrokenFrom();
+    EntityEvents events = lowest > 1 ? all.since(lowest) : all;
     Iterator<Step> steps =
         events
             .backFrom(
                 events.last(),
-                1,
+                lowest,
                 event -> event.index() <= view.index() ? Step.of(event) : Optional.<Step>empty())
             .iterator();
     if (!steps.hasNext()) {
       return Optional.empty();
     }
     Step last = steps.next();
+    if (lowest > 1 && view.service(id).isEmpty()) {
+      return Optional.empty();
+    }
     long revision =
         view.service(id).map(known -> known.value().revision()).orElseGet(() -> count(last, steps));
-    return Optional.of(new ServiceRevisions(events, view.index(), last.place(revision)));
+    return Optional.of(new ServiceRevisions(events, lowest, view.index(), last.place(revision)));
   }
 
   /** Counts back to a revision whose event has its number, or to the first. */
@@ -95,7 +106,7 @@ public final class ServiceRevisions {
           .map(step -> step.place(revision));
     }
     Optional<Place> early = revision <= EARLY ? early(revision) : marked(revision);
-    return early.or(() -> new RevisionCursor(events, newest).find(revision));
+    return early.or(() -> new RevisionCursor(events, lowest, newest).find(revision));
   }
 
   /** Aims at a revision within a series: one with a mark tells how much further it is at least. */
@@ -120,7 +131,7 @@ public final class ServiceRevisions {
   /** Counts forwards, but not through what the retention has removed. */
   private Optional<Place> early(long revision) {
     long counted = 0;
-    Iterator<StoredEvent> first = events.from(1).iterator();
+    Iterator<StoredEvent> first = events.from(lowest).iterator();
     for (long expected = 1; first.hasNext(); expected++) {
       StoredEvent event = first.next();
       if (event.isEmptied() || event.sequenceNr() != expected) {
@@ -137,8 +148,22 @@ public final class ServiceRevisions {
   /** Returns all revisions that are kept, the oldest first and read lazily. */
   public Stream<Line> all() {
     AtomicReference<@Nullable Revision> before = new AtomicReference<>();
-    return Revisions.of(logged(events.between(1, events.last())))
+    return Revisions.from(
+            oldest(), () -> lowest > 1 ? 0 : 1, logged(events.between(lowest, events.last())))
         .map(revision -> new Line(revision, before.getAndSet(revision), null));
+  }
+
+  /** Returns the number of the first revision that is not in the archive. */
+  private long oldest() {
+    if (lowest == 1) {
+      return 1;
+    }
+    RevisionCursor cursor = new RevisionCursor(events, lowest, newest);
+    long oldest = newest.revision();
+    for (Optional<Place> at = Optional.of(newest); at.isPresent(); at = cursor.backTo(oldest - 1)) {
+      oldest = at.get().revision();
+    }
+    return oldest;
   }
 
   /** The revisions from {@code first} to {@code last}, which follow {@code before}. */
@@ -151,7 +176,7 @@ public final class ServiceRevisions {
    * @param fold whether consecutive runs, or scalings, are one line
    */
   public RevisionPage page(long before, int limit, boolean fold) {
-    RevisionCursor cursor = new RevisionCursor(events, newest);
+    RevisionCursor cursor = new RevisionCursor(events, lowest, newest);
     List<Span> spans = new ArrayList<>();
     Optional<Place> next = cursor.backTo(before - 1);
     int unmarked = 0;
@@ -224,12 +249,12 @@ public final class ServiceRevisions {
   }
 
   private long lastChangeBefore(Place place) {
-    RevisionCursor cursor = new RevisionCursor(events, place);
+    RevisionCursor cursor = new RevisionCursor(events, lowest, place);
     Optional<Place> at = cursor.backTo(place.revision() - 1);
     while (at.isPresent() && !at.get().mark().movesPrevious()) {
       at = cursor.backTo(at.get().since() - 1);
     }
-    return at.map(Place::revision).orElse(1L);
+    return at.map(Place::revision).orElse(lowest > 1 ? 0 : 1L);
   }
 
   private Stream<LoggedEvent> from(long sequenceNr) {

@@ -12,9 +12,16 @@ public interface StoredEvents {
   /** Returns the events of one entity, for readers that need only some of them. */
   EntityEvents eventsOf(String persistenceId);
 
-  /** Goes from an index back to a lower one, both inclusive, and reads lazily. */
+  /** Returns the index of the last event that is in the archive; 0 if none is. */
+  default long archived() {
+    return 0;
+  }
+
+  /**
+   * Goes from an index back to a lower one, both inclusive, but not into the archive; reads lazily.
+   */
   default Stream<StoredEvent> backFrom(long highest, long lowest) {
-    return NumberRanges.downwards(highest, Math.max(1, lowest))
+    return NumberRanges.downwards(highest, Math.max(archived() + 1, lowest))
         .flatMap(
             range ->
                 Stream.iterate(

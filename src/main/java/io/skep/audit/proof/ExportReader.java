@@ -41,6 +41,9 @@ final class ExportReader {
    */
   record Event(byte[] leaf, byte @Nullable [] payload) implements Line {}
 
+  /** An event from outside of the range. */
+  record Kept(Event event) implements Line {}
+
   /** Any other line. */
   record Other(JsonNode json) implements Line {}
 
@@ -105,6 +108,11 @@ final class ExportReader {
         : new String(line.strip().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
+  /** Tells that the events begin after this index, for messages. */
+  void startAfter(long index) {
+    events = index;
+  }
+
   /** Skips to the next event; null if there are no more. */
   @Nullable Event nextEvent() throws IOException, ForgedException {
     for (Line line = next(); line != None.END; line = next()) {
@@ -117,10 +125,13 @@ final class ExportReader {
 
   private Line parse(String line) {
     try {
-      Event event = event(line);
-      if (event != null) {
+      if (line.startsWith(ExportLines.EVENT)) {
+        Event event = event(line, ExportLines.EVENT.length());
         events++;
         return event;
+      }
+      if (line.startsWith(ExportLines.KEPT)) {
+        return new Kept(event(line, ExportLines.KEPT.length()));
       }
       return line.length() > LONGEST_OTHER
           ? None.UNREADABLE
@@ -130,13 +141,10 @@ final class ExportReader {
     }
   }
 
-  private static @Nullable Event event(String line) {
-    if (!line.startsWith(ExportLines.EVENT)) {
-      return null;
-    }
+  private static Event event(String line, int start) {
     if (line.endsWith(ExportLines.EMPTIED)) {
       int end = line.length() - ExportLines.EMPTIED.length();
-      return new Event(bytes(line.substring(ExportLines.EVENT.length(), end)), null);
+      return new Event(bytes(line.substring(start, end)), null);
     }
     int leaf = line.lastIndexOf(ExportLines.PAYLOAD);
     int payload = leaf + ExportLines.PAYLOAD.length();
@@ -145,7 +153,7 @@ final class ExportReader {
       throw new IllegalArgumentException("not an event");
     }
     return new Event(
-        bytes(line.substring(ExportLines.EVENT.length(), leaf)),
+        bytes(line.substring(start, leaf)),
         Base64.getDecoder().decode(bytes(line.substring(payload, end))));
   }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,10 @@ public final class ExportVerifier {
   private final SignedNote note;
   private final VerifierKey ownKey;
   private final Checkpoint signed;
-  private final CompactRange tree = CompactRange.empty();
+  private final ExportStart start;
+  private final CompactRange tree;
 
-  /** The hash of each 256 events. */
+  /** The hash of each 256 events from the start on. */
   private final List<Hash> blocks = new ArrayList<>();
 
   /** The hashes of the last events, which are fewer than 256. */
@@ -39,6 +41,12 @@ public final class ExportVerifier {
   public interface Progress {
     /** Called at least once for each 256 events. */
     void verified(long events, long size);
+
+    /** Called for each event that is right. */
+    default void event(EventRecord event, Hash leaf) {}
+
+    /** Called for each event from outside of the range, which only its signer vouches for. */
+    default void kept(EventRecord event, Hash leaf) {}
   }
 
   /**
@@ -55,9 +63,14 @@ public final class ExportVerifier {
    * @param last when the last event was written; null if there are no events
    * @param emptied how many events have no content. The retention removes that of objects that are
    *     gone, and whoever made the file could remove more.
+   * @param start what the events before the file must be; they are not verified
    */
   public record Verified(
-      Checkpoint checkpoint, List<VerifierKey> signers, @Nullable Instant last, long emptied) {
+      Checkpoint checkpoint,
+      List<VerifierKey> signers,
+      @Nullable Instant last,
+      long emptied,
+      ExportStart start) {
     /** Copies the list. */
     public Verified {
       signers = List.copyOf(signers);
@@ -67,16 +80,41 @@ public final class ExportVerifier {
   private ExportVerifier(InputStream file) throws IOException, ForgedException {
     this.in = new ExportReader(file);
     JsonNode head = in.next() instanceof Other(JsonNode json) ? json : null;
-    if (head == null || !head.path("format").asText().equals(ExportLines.FORMAT)) {
+    if (head == null
+        || !Set.of(ExportLines.FORMAT, ExportLines.SHORTENED)
+            .contains(head.path("format").asText())) {
       throw new ForgedException("not an export of the format " + ExportLines.FORMAT);
     }
     try {
       this.note = SignedNote.parse(head.path("checkpoint").asText());
       this.signed = Checkpoint.of(note);
       this.ownKey = VerifierKey.parse(head.path("key").asText());
+      this.start = start(head, signed.size());
     } catch (IllegalArgumentException e) {
       throw new ForgedException("the first line was changed: " + e.getMessage());
     }
+    this.tree = start.tree().copy();
+    in.startAfter(start.after());
+  }
+
+  private static ExportStart start(JsonNode head, long size) {
+    if (head.path("format").asText().equals(ExportLines.FORMAT)) {
+      return ExportStart.FIRST_EVENT;
+    }
+    long after = head.path("after").asLong();
+    if (after <= 0 || after > size || after % TilePath.WIDTH != 0) {
+      throw new IllegalArgumentException(
+          "after: "
+              + after
+              + " (expected: a multiple of "
+              + TilePath.WIDTH
+              + " up to "
+              + size
+              + ")");
+    }
+    List<Hash> peaks =
+        head.path("peaks").valueStream().map(peak -> Hash.parse(peak.asText())).toList();
+    return new ExportStart(CompactRange.of(after, peaks), head.path("previous").asText());
   }
 
   /** Reads the checkpoint of an export, without verifying anything. */
@@ -89,7 +127,8 @@ public final class ExportVerifier {
    *
    * @param keys that are trusted; if there are none, the key in the file, which only shows that the
    *     file is complete and was not damaged
-   * @param earlier must be the beginning of the same log; null for none
+   * @param earlier must be the beginning of the same log; null for none. It is not compared if it
+   *     ends before the {@linkplain Verified#start start}
    * @throws ForgedException with the first thing that is wrong
    */
   public static Verified verify(
@@ -101,8 +140,40 @@ public final class ExportVerifier {
     if (signers.isEmpty()) {
       throw new ForgedException("the checkpoint is not signed by " + trusted.getFirst());
     }
+    if (verifier.start.after() > 0) {
+      verifier.verifyKept(signers, progress);
+    }
     Instant last = verifier.verify(earlier == null ? NOTHING : earlier, progress);
-    return new Verified(verifier.signed, signers, last, verifier.emptied);
+    return new Verified(verifier.signed, signers, last, verifier.emptied, verifier.start);
+  }
+
+  private void verifyKept(List<VerifierKey> signers, Progress progress)
+      throws IOException, ForgedException {
+    CompactRange kept = CompactRange.empty();
+    try {
+      Line line = in.next();
+      for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
+        EventRecord leaf = EventRecord.parse(event.leaf());
+        requireContent(event, leaf);
+        kept.append(Hash.leaf(event.leaf()));
+        progress.kept(leaf, Hash.leaf(event.leaf()));
+      }
+      SignedNote seal =
+          SignedNote.parse(line instanceof Other(JsonNode json) ? json.path("seal").asText() : "");
+      if (!seal.text().equals(ExportLines.sealText(start.after(), kept.root()))
+          || seal.signedBy(signers).isEmpty()) {
+        throw new IllegalArgumentException("not signed");
+      }
+    } catch (IllegalArgumentException e) {
+      throw new ForgedException("the events that it keeps from outside of its range were changed");
+    }
+  }
+
+  private static void requireContent(Event event, EventRecord leaf) throws ForgedException {
+    byte[] payload = event.payload();
+    if (payload != null && !leaf.payload().equals(EventRecord.digest(payload))) {
+      throw new ForgedException("event " + leaf.index() + " was changed: its payload is another");
+    }
   }
 
   private static final Earlier NOTHING =
@@ -118,15 +189,12 @@ public final class ExportVerifier {
     }
     boolean isSound = readTrunk().equals(signed.root());
     Instant last = null;
+    requireContinued(earlier);
     while (tree.size() < size) {
       List<Hash> expected = expected(isSound);
       for (Hash hash : expected) {
-        last = verify(hash);
-        if (tree.size() == before && !tree.root().equals(earlier.checkpoint().root())) {
-          throw new ForgedException(
-              "the history was forked: events 1 to %d are not those of %s"
-                  .formatted(before, earlier.name()));
-        }
+        last = verify(hash, progress);
+        requireContinued(earlier);
       }
       progress.verified(tree.size(), size);
     }
@@ -136,7 +204,7 @@ public final class ExportVerifier {
     if (!tree.root().equals(signed.root())) {
       throw new ForgedException(
           "events %d to %d are not those that were signed; which of them were changed, only another"
-                  .formatted(before + 1, size)
+                  .formatted(Math.max(before, start.after()) + 1, size)
               + " export can tell");
     }
     if (!isSound) {
@@ -145,25 +213,35 @@ public final class ExportVerifier {
     return last;
   }
 
+  private void requireContinued(Earlier earlier) throws ForgedException {
+    if (tree.size() == earlier.checkpoint().size()
+        && !tree.root().equals(earlier.checkpoint().root())) {
+      throw new ForgedException(
+          "the history was forked: events 1 to %d are not those of %s"
+              .formatted(tree.size(), earlier.name()));
+    }
+  }
+
   /** Reads the tiles before the first event and returns the root that they have together. */
   private Hash readTrunk() throws IOException, ForgedException {
     long full = signed.size() / TilePath.WIDTH;
-    CompactRange upper = CompactRange.empty();
-    while (blocks.size() < full) {
-      int width = (int) Math.min(TilePath.WIDTH, full - blocks.size());
-      blocks.addAll(tile(1, new TilePath(blocks.size() / TilePath.WIDTH, width)));
+    long first = start.after() / TilePath.WIDTH;
+    CompactRange upper = CompactRange.of(first, start.tree().peaks());
+    for (long block = first; block < full; block = first + blocks.size()) {
+      blocks.addAll(tile(1, TilePath.around(block, full), (int) (block % TilePath.WIDTH)));
     }
     blocks.forEach(upper::append);
     int left = (int) (signed.size() % TilePath.WIDTH);
     if (left > 0) {
-      rest = tile(0, new TilePath(full, left));
+      rest = tile(0, new TilePath(full, left), 0);
     }
     CompactRange all = CompactRange.of(full * TilePath.WIDTH, upper.peaks());
     rest.forEach(all::append);
     return all.root();
   }
 
-  private List<Hash> tile(int level, TilePath path) throws IOException, ForgedException {
+  private List<Hash> tile(int level, TilePath path, int skipped)
+      throws IOException, ForgedException {
     String name = level + "/" + path;
     Line line = in.next();
     if (line instanceof Event) {
@@ -172,7 +250,7 @@ public final class ExportVerifier {
     if (line instanceof Other(JsonNode json) && json.path("tile").asText().equals(name)) {
       try {
         byte[] hashes = Base64.getDecoder().decode(json.path("hashes").asText());
-        if (hashes.length == path.width() * Hash.BYTES) {
+        if (hashes.length == (path.width() - skipped) * Hash.BYTES) {
           return Hash.all(hashes);
         }
       } catch (IllegalArgumentException notBase64) {
@@ -184,11 +262,11 @@ public final class ExportVerifier {
 
   /** The hashes of the next events. */
   private List<Hash> expected(boolean isSound) throws IOException, ForgedException {
-    int block = (int) (tree.size() / TilePath.WIDTH);
+    int block = (int) ((tree.size() - start.after()) / TilePath.WIDTH);
     if (block == blocks.size()) {
       return rest;
     }
-    List<Hash> hashes = tile(0, new TilePath(block, TilePath.WIDTH));
+    List<Hash> hashes = tile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
     if (isSound && !Hash.root(hashes).equals(blocks.get(block))) {
       throw new ForgedException(
           "the hashes of events %d to %d were changed"
@@ -198,7 +276,7 @@ public final class ExportVerifier {
   }
 
   /** Verifies the next event and returns its time. */
-  private Instant verify(Hash expected) throws IOException, ForgedException {
+  private Instant verify(Hash expected, Progress progress) throws IOException, ForgedException {
     long index = tree.size() + 1;
     Line line = in.next();
     if (!(line instanceof Event event) || !Hash.leaf(event.leaf()).equals(expected)) {
@@ -210,12 +288,9 @@ public final class ExportVerifier {
       if (leaf.index() != index) {
         throw new ForgedException("event " + index + " was signed as event " + leaf.index());
       }
-      byte[] payload = event.payload();
-      if (payload == null) {
-        emptied++;
-      } else if (!leaf.payload().equals(EventRecord.digest(payload))) {
-        throw new ForgedException("event " + index + " was changed: its payload is another");
-      }
+      requireContent(event, leaf);
+      emptied += event.payload() == null ? 1 : 0;
+      progress.event(leaf, expected);
       return leaf.time();
     } catch (IllegalArgumentException e) {
       throw new ForgedException("event " + index + ": " + e.getMessage());
@@ -252,11 +327,14 @@ public final class ExportVerifier {
    */
   public static OptionalLong firstDifference(InputStream one, InputStream other)
       throws IOException, ForgedException {
-    ExportReader left = new ExportReader(one);
-    ExportReader right = new ExportReader(other);
-    for (long index = 1; ; index++) {
-      Event mine = left.nextEvent();
-      Event its = right.nextEvent();
+    ExportVerifier left = new ExportVerifier(one);
+    ExportVerifier right = new ExportVerifier(other);
+    long after = Math.max(left.start.after(), right.start.after());
+    left.skipTo(after);
+    right.skipTo(after);
+    for (long index = after + 1; ; index++) {
+      Event mine = left.in.nextEvent();
+      Event its = right.in.nextEvent();
       if (mine == null || its == null) {
         return OptionalLong.empty();
       }
@@ -265,6 +343,13 @@ public final class ExportVerifier {
           || (haveBoth && !Arrays.equals(mine.payload(), its.payload()))) {
         return OptionalLong.of(index);
       }
+    }
+  }
+
+  private void skipTo(long index) throws IOException, ForgedException {
+    long read = start.after();
+    while (read < index && in.nextEvent() != null) {
+      read++;
     }
   }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   /**
-   * Reads all events in order, without verifying them.
+   * Reads all events in the order of the file, also those from outside of its range, without
+   * verifying them.
    *
    * @throws ForgedException if the file is damaged
    * @throws IllegalArgumentException if an event has another form
@@ -21,8 +22,11 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
       throws IOException, ForgedException {
     ExportReader in = new ExportReader(file);
-    for (ExportReader.Event next = in.nextEvent(); next != null; next = in.nextEvent()) {
-      reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));
+    for (ExportReader.Line line = in.next(); line != ExportReader.None.END; line = in.next()) {
+      if ((line instanceof ExportReader.Kept kept ? kept.event() : line)
+          instanceof ExportReader.Event next) {
+        reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));
+      }
     }
   }
 }

@@ -48,6 +48,12 @@ public record TilePath(long index, int width) {
         "tile: " + path + " (expected: such as 000, x001/234 or x001/234.p/17)");
   }
 
+  /** Returns the tile that has one of a level's hashes, in a level of so many. */
+  public static TilePath around(long hash, long hashes) {
+    long index = hash / WIDTH;
+    return new TilePath(index, (int) Math.min(WIDTH, hashes - index * WIDTH));
+  }
+
   @Override
   public String toString() {
     StringBuilder path = new StringBuilder("%03d".formatted(index % 1000));

@@ -5,6 +5,7 @@ import io.skep.audit.history.EventTimes;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.entity.CommandResult;
 import io.skep.entity.retention.DerivedState;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.journal.EventLog;
 import io.skep.journal.StoredEvent;
@@ -30,7 +31,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +64,7 @@ public final class HistoryRetention {
   private final LiveView view;
   private final EventHistory history;
   private final RetentionSettings settings;
-  private final BiFunction<HistoryRemoved, Meta, CompletionStage<CommandResult>> recorder;
+  private final BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder;
   private final InstantSource clock;
   private final Pace pace;
 
@@ -80,7 +80,7 @@ public final class HistoryRetention {
       SwarmJournal journal,
       LiveView view,
       RetentionSettings settings,
-      BiFunction<HistoryRemoved, Meta, CompletionStage<CommandResult>> recorder,
+      BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
       InstantSource clock,
       Pace pace) {
     this.journal = journal;
@@ -97,7 +97,8 @@ public final class HistoryRetention {
   void finish() {
     List<StoredEvent> horizons = log.readEntity(HORIZONS);
     if (!horizons.isEmpty()
-        && LoggedEvents.of(horizons.getLast()).recorded().event() instanceof HistoryRemoved last) {
+        && LoggedEvents.of(horizons.getLast()).recorded().event() instanceof HistoryRemoved last
+        && last.index() > log.archived()) {
       finish(removable(last.from(), at(last.index())), last);
     }
   }
@@ -132,7 +133,7 @@ public final class HistoryRetention {
     long events = horizon.events() + count(removable, next);
     Instant time = log.get(next).map(StoredEvent::writtenAt).orElseThrow();
     HistoryRemoved removed = new HistoryRemoved(next, time, from, events, derived);
-    record(removed);
+    record(recorder, removed, clock.instant());
     finish(removable, removed);
     LOG.info(
         "the history is complete from event {} of {} on; {} earlier ones have no content",
@@ -170,18 +171,11 @@ public final class HistoryRetention {
   }
 
   private SwarmView at(long index) {
-    SwarmView then = view.at(index, after -> rested(() -> history.after(after, PAGE)));
+    SwarmView then = view.at(index, after -> pace.rested(() -> history.after(after, PAGE)));
     if (then.index() != index || then.horizon().isAhead()) {
       throw new CancellationException("the state after event " + index + " is not known yet");
     }
     return then;
-  }
-
-  private <T> T rested(Supplier<T> part) {
-    long begun = System.nanoTime();
-    T done = part.get();
-    pace.rest(begun);
-    return done;
   }
 
   /**
@@ -220,7 +214,7 @@ public final class HistoryRetention {
   private long count(Removable removable, long until) {
     long events = removable.replaced().values().stream().mapToLong(List::size).sum();
     for (String id : removable.gone()) {
-      events += rested(() -> losing(id, until));
+      events += pace.rested(() -> losing(id, until));
     }
     return events;
   }
@@ -238,10 +232,14 @@ public final class HistoryRetention {
     return indexes.getMax() > until ? 0 : indexes.getCount();
   }
 
-  private void record(HistoryRemoved removed) {
+  /** Writes an event of the retention, and returns when the view has it. */
+  static void record(
+      BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
+      HistoryEvent removed,
+      Instant now) {
     Meta meta =
         new Meta(
-            clock.instant(),
+            now,
             Principal.system("retention"),
             Cause.command("retention-" + removed.index(), "retention"));
     CommandResult result = recorder.apply(removed, meta).toCompletableFuture().join();
@@ -262,7 +260,7 @@ public final class HistoryRetention {
     List<String> all = List.copyOf(gone);
     for (int i = 0; i < all.size(); i += TOGETHER) {
       List<String> part = all.subList(i, Math.min(all.size(), i + TOGETHER));
-      rested(
+      pace.rested(
           () -> {
             List<CompletableFuture<?>> written = new ArrayList<>();
             for (String id : part) {

@@ -1,5 +1,7 @@
 package io.skep.audit.retention;
 
+import java.util.function.Supplier;
+
 /** Slows down work in the background, and ends it. */
 @FunctionalInterface
 public interface Pace {
@@ -10,4 +12,12 @@ public interface Pace {
    * @throws java.util.concurrent.CancellationException if the work must end
    */
   void rest(long begun);
+
+  /** Does a part of the work, and then pauses. */
+  default <T> T rested(Supplier<T> part) {
+    long begun = System.nanoTime();
+    T done = part.get();
+    rest(begun);
+    return done;
+  }
 }

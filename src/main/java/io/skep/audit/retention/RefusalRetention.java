@@ -82,7 +82,7 @@ final class RefusalRetention {
     return kept.size() > settings.refusedCount()
         || (!kept.isEmpty()
             && log.get(kept.element())
-                .filter(event -> event.writtenAt().isBefore(oldest))
-                .isPresent());
+                .map(event -> event.writtenAt().isBefore(oldest))
+                .orElse(true)); // It is in the archive.
   }
 }

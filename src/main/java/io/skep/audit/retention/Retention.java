@@ -1,10 +1,16 @@
 package io.skep.audit.retention;
 
+import io.skep.audit.archive.ArchiveWriter;
+import io.skep.audit.eventtree.TreeUnavailableException;
 import io.skep.command.Commands;
 import io.skep.command.admission.FormatRules;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
+import io.skep.model.Feature;
 import io.skep.state.LiveView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -15,15 +21,19 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes old history on the leader, and works a fifth of the time at most. */
+/** Removes or archives old history on the leader, and works a fifth of the time at most. */
 public final class Retention {
   private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
   private static final int REST = 4;
+  private static final String WAITS = "no history is archived or removed: ";
 
   private final LiveView view;
   private final BooleanSupplier ended;
   private final HistoryRetention history;
+  private final HistoryArchiver archiver;
   private final RefusalRetention refusals;
+  private final RetentionSettings settings;
+  private final boolean canArchive;
 
   /** Whether what an earlier leader or an interrupted round has begun is done. */
   private volatile boolean finished;
@@ -39,12 +49,17 @@ public final class Retention {
       LiveView view,
       Commands commands,
       RetentionSettings settings,
+      HistoryArchiver.Local local,
       InstantSource clock,
       BooleanSupplier ended) {
     this.view = view;
     this.ended = ended;
     this.history =
         new HistoryRetention(journal, view, settings, commands::history, clock, this::rest);
+    this.archiver =
+        new HistoryArchiver(journal, view, settings, local, commands::history, clock, this::rest);
+    this.settings = settings;
+    this.canArchive = journal.canArchive();
     this.refusals = new RefusalRetention(journal, settings, clock, this::rest);
   }
 
@@ -55,19 +70,58 @@ public final class Retention {
     }
     try {
       if (!finished) {
+        archiver.finish();
         history.finish();
         finished = true;
       }
       refusals.trim();
-      while (history.advance()) {
-        rest(System.nanoTime());
-      }
-      return Optional.empty();
+      return settings.archive().isPresent() ? archive(settings.archive().get()) : remove();
+    } catch (IOException | UncheckedIOException | TreeUnavailableException e) {
+      return Optional.of(WAITS + reason(e));
     } catch (CancellationException | CompletionException | JournalUnavailableException e) {
       finished = false;
       LOG.debug("the retention was interrupted and will continue", e);
       return Optional.of("interrupted, and will continue: " + e.getMessage());
     }
+  }
+
+  private Optional<String> archive(ArchiveWriter archive) throws IOException {
+    if (!canArchive) {
+      return Optional.of(
+          WAITS
+              + "the events are in Cassandra (expected: no skep.retention.archive, or the built-in journal)");
+    }
+    if (!view.current().allows(Feature.ARCHIVE)) {
+      return Optional.of(WAITS + Feature.ARCHIVE.refusal().message());
+    }
+    while (archiver.advance(archive)) {
+      rest(System.nanoTime());
+    }
+    return Optional.empty();
+  }
+
+  /** A manager that only lacks the setting must not empty what the others would archive. */
+  private Optional<String> remove() {
+    if (view.current().horizon().archived() > 0 && !settings.endsArchive()) {
+      return Optional.of(
+          WAITS
+              + "this manager has no skep.retention.archive (expected: the same as on the others, or off to end the archive)");
+    }
+    while (history.advance()) {
+      rest(System.nanoTime());
+    }
+    return Optional.empty();
+  }
+
+  private static String reason(Exception e) {
+    Throwable cause = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e;
+    String words =
+        cause instanceof AccessDeniedException
+            ? cause.getMessage() + ": Permission denied"
+            : String.valueOf(cause.getMessage());
+    return words.contains("Read-only file system")
+        ? words + " (expected: a writable mount that is in ReadWritePaths= of skep.service)"
+        : words;
   }
 
   private void rest(long begun) {

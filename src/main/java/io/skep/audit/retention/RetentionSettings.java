@@ -1,6 +1,8 @@
 package io.skep.audit.retention;
 
 import com.typesafe.config.Config;
+import io.skep.audit.archive.ArchiveWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,14 +15,37 @@ import java.util.Optional;
  * @param refusedCount how many refused commands keep their content
  * @param keyMemory how long requests with an idempotency key are needed; no younger event is
  *     removed
+ * @param archive where old events go, in place of losing their content; empty for nowhere
+ * @param endsArchive whether the archive is turned off, and not just unset
  */
 public record RetentionSettings(
     Optional<Duration> age,
     Optional<Long> bytes,
     Optional<Duration> refusedAge,
     int refusedCount,
-    Duration keyMemory) {
+    Duration keyMemory,
+    Optional<ArchiveWriter> archive,
+    boolean endsArchive) {
   private static final String OFF = "off";
+
+  /** The size of a log with an archive and no limit; nearly a million events. */
+  private static final long USUAL_BYTES = 256 << 20;
+
+  /** Settings without an archive. */
+  public RetentionSettings(
+      Optional<Duration> age,
+      Optional<Long> bytes,
+      Optional<Duration> refusedAge,
+      int refusedCount,
+      Duration keyMemory) {
+    this(age, bytes, refusedAge, refusedCount, keyMemory, Optional.empty(), false);
+  }
+
+  /** Returns the size above which events move to the archive; empty if they never do by size. */
+  public Optional<Long> liveBytes() {
+    return archive.flatMap(
+        _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(USUAL_BYTES));
+  }
 
   public static RetentionSettings of(Config skep) {
     Config retention = skep.getConfig("retention");
@@ -31,7 +56,14 @@ public record RetentionSettings(
             ? Optional.empty()
             : Optional.of(retention.getDuration("refused-age")),
         retention.getInt("refused-count"),
-        skep.getDuration("api.key-memory"));
+        skep.getDuration("api.key-memory"),
+        Optional.of(retention.getString("archive"))
+            .filter(path -> !path.isEmpty() && !isOff(retention, "archive"))
+            .map(
+                path ->
+                    new ArchiveWriter(
+                        Path.of(path), Path.of(retention.getString("archive-recipients")))),
+        isOff(retention, "archive"));
   }
 
   private static boolean isOff(Config retention, String key) {

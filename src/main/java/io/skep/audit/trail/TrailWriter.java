@@ -152,9 +152,8 @@ final class TrailWriter implements Runnable {
   private boolean isOfThisLog(Progress progress) {
     return progress.index() > live.current().separatedAfter()
         && log.get(progress.index())
-            .map(StoredEvent::writtenAt)
-            .filter(progress.writtenAt()::equals)
-            .isPresent();
+            .map(event -> event.writtenAt().equals(progress.writtenAt()))
+            .orElse(progress.index() <= log.archived());
   }
 
   private void follow(List<Target> targets) throws InterruptedException, ExecutionException {
@@ -201,8 +200,8 @@ final class TrailWriter implements Runnable {
       view = view.apply(event);
     }
     await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
-    StoredEvent last = log.get(view.index()).orElseThrow();
-    if (last.index() > live.current().separatedAfter()) {
+    StoredEvent last = log.get(view.index()).orElse(null); // null if it is in the archive
+    if (last != null && last.index() > live.current().separatedAfter()) {
       for (TrailTables tables : lacking(targets, last.index())) {
         await(tables.store(new Progress(last.index(), last.writtenAt())));
       }

@@ -1,14 +1,19 @@
 package io.skep.cli.audit;
 
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveServer;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerEnvironment;
+import io.skep.cli.client.Endpoint;
 import io.skep.cli.client.PastMoment;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +28,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class AtCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Mixin private final ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Parameters(index = "0", paramLabel = "WHEN", description = PastMoment.FORMS)
   String when = "";
@@ -39,13 +46,61 @@ public final class AtCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     String moment = PastMoment.of(when, clock);
+    Archive archive = archiveOptions.open().orElse(null);
+    if (archive == null) {
+      return run(apiClientOptions.endpoint(), moment, Map.of(PastMoment.VARIABLE, moment));
+    }
+    Piece piece = pieceOf(archive, moment);
+    try (ArchiveServer server = ArchiveServer.load()) {
+      ArchiveServer.Served served = server.serve(archive, piece, moment);
+      if (served.index() < piece.first() && !ArchiveOptions.isIndex(moment)) {
+        requireNoGap(archive, piece);
+      }
+      // The moment is the present of that server, so all of skep's reads work there.
+      return run(served.endpoint(), Long.toString(served.index()), Map.of());
+    }
+  }
+
+  private static Piece pieceOf(Archive archive, String moment) {
+    List<Piece> chain = ArchiveOptions.chain(archive);
+    Piece piece =
+        chain.stream()
+            .filter(each -> !ArchiveOptions.endsBefore(each, moment))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CommandFailed(
+                        "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
+                            .formatted(moment, chain.getLast().last(), chain.getLast().time())));
+    if (ArchiveOptions.isIndex(moment) && Long.parseLong(moment) < piece.first()) {
+      requireNoGap(archive, piece);
+    }
+    return piece;
+  }
+
+  private static void requireNoGap(Archive archive, Piece piece) {
+    long before =
+        archive.chain().stream()
+            .mapToLong(Piece::last)
+            .filter(last -> last < piece.first())
+            .max()
+            .orElse(0);
+    Optional<String> gap = ArchiveOptions.gap(before, piece);
+    if (gap.isPresent()) {
+      throw new CommandFailed(gap.get());
+    }
+  }
+
+  private int run(Endpoint endpoint, String moment, Map<String, String> variables)
+      throws InterruptedException {
     try (DockerEnvironment docker =
-        new DockerEnvironment(apiClientOptions.endpoint(), Map.of(PastMoment.HEADER, moment))) {
+        new DockerEnvironment(endpoint, Map.of(PastMoment.HEADER, moment))) {
       List<String> words =
           command.getFirst().equals("--") ? command.subList(1, command.size()) : command;
       ProcessBuilder process = new ProcessBuilder(words).inheritIO();
       docker.applyTo(process);
-      process.environment().put(PastMoment.VARIABLE, moment);
+      process.environment().remove(PastMoment.VARIABLE);
+      process.environment().putAll(variables);
       return process.start().waitFor();
     } catch (IOException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()));

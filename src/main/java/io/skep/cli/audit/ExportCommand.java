@@ -40,6 +40,8 @@ import picocli.CommandLine.Spec;
           + " but not the content of secrets."
     })
 public final class ExportCommand implements Callable<Integer> {
+  private static final int ATTEMPTS = 3;
+
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Option(
@@ -82,10 +84,10 @@ public final class ExportCommand implements Callable<Integer> {
               + " [--allow-stale])");
     }
     try (AtomicFile next = AtomicFile.openForUser(file)) {
-      Verified verified = save(next.temporary());
+      Verified verified = saveAheadOfArchive(next.temporary());
       next.sync();
       next.rename(); // commit() would fail in a directory that the user cannot read
-      VerifyCommand.print(spec, apiClientOptions.json, verified);
+      VerifyCommand.print(spec, apiClientOptions.json, verified, 0);
       return 0;
     } catch (ConnectionClosedException e) {
       throw new CommandFailed(
@@ -126,6 +128,19 @@ public final class ExportCommand implements Callable<Integer> {
       return 0;
     } catch (IOException e) {
       throw new CommandFailed("--out: " + e);
+    }
+  }
+
+  /** An export breaks off if the events that it is about to read move to the archive. */
+  private Verified saveAheadOfArchive(Path part) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return save(part);
+      } catch (ConnectionClosedException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -3,20 +3,26 @@ package io.skep.cli.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveServer;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.EventLine;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -43,6 +49,7 @@ public final class LogCommand implements Callable<Integer> {
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
+  @Mixin private final ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Option(
       names = "--since",
@@ -107,6 +114,66 @@ public final class LogCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    return archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
+  }
+
+  /**
+   * Reads each piece that may have wanted events, and goes on after one that is missing or damaged.
+   */
+  private int readArchive(Archive archive) {
+    if (follow) {
+      throw new CommandFailed(
+          "--follow: an archive gets no new events (expected: one of the two options)");
+    }
+    Optional<String> first = Optional.ofNullable(since).map(text -> PastMoment.since(text, begun));
+    Optional<String> last = Optional.ofNullable(until).map(text -> PastMoment.until(text, begun));
+    List<Piece> chain = ArchiveOptions.chain(archive);
+    boolean isWhole = true;
+    long before = 0;
+    try (ArchiveServer server = ArchiveServer.load()) {
+      for (Piece piece : chain) {
+        if (piece.last() > after
+            && first.filter(moment -> ArchiveOptions.endsBefore(piece, moment)).isEmpty()) {
+          boolean wantsEarlier =
+              after + 1 < piece.first()
+                  && first
+                      .filter(ArchiveOptions::isIndex)
+                      .filter(index -> Long.parseLong(index) >= piece.first())
+                      .isEmpty();
+          isWhole &= isFine(ArchiveOptions.gap(before, piece).filter(_ -> wantsEarlier));
+          isWhole &= isFine(readPiece(server, archive, piece));
+        }
+        if (last.filter(moment -> !ArchiveOptions.endsBefore(piece, moment)).isPresent()) {
+          break;
+        }
+        before = piece.last();
+      }
+    }
+    return isWhole ? 0 : 1;
+  }
+
+  private Optional<String> readPiece(ArchiveServer server, Archive archive, Piece piece) {
+    ArchiveServer.Served served;
+    try {
+      served = server.serve(archive, piece, Long.toString(piece.last()));
+    } catch (CommandFailed e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+    after = Math.max(after, piece.first() - 1);
+    try (ApiClient apiClient = ApiClient.streaming(served.endpoint())) {
+      read(apiClient);
+    }
+    return Optional.empty();
+  }
+
+  private boolean isFine(Optional<String> problem) {
+    problem.ifPresent(
+        words -> spec.commandLine().getErr().println("skep: " + PlainText.line(words)));
+    spec.commandLine().getErr().flush();
+    return problem.isEmpty();
+  }
+
+  private int readSwarm() {
     Instant lastHeard = clock.instant();
     try (ApiClient apiClient = apiClientOptions.stream()) {
       request = request == null ? null : parts(apiClient, request);

@@ -33,11 +33,16 @@ public final class RetentionCommand implements Callable<Integer> {
         out.println("The history is complete.");
       } else {
         out.printf(
-            "The history is complete from event %d of %s on.%n"
-                + "%d earlier events have lost their content.%n",
-            horizon.path("index").asLong(),
-            horizon.path("time").asText(),
-            horizon.path("removed").asLong());
+            "The history is complete from event %d of %s on.%n",
+            horizon.path("index").asLong(), horizon.path("time").asText());
+        long archived = horizon.path("archived").asLong();
+        if (archived > 0) {
+          out.printf("Events 1 to %d are in the archive.%n", archived);
+        }
+        if (archived == 0 || horizon.path("removed").asLong() > 0) {
+          out.printf(
+              "%d earlier events have lost their content.%n", horizon.path("removed").asLong());
+        }
       }
       out.flush();
       return 0;

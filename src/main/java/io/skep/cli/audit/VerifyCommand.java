@@ -1,6 +1,8 @@
 package io.skep.cli.audit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.ArchiveVerifier;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Earlier;
@@ -13,6 +15,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.ProgressLine;
 import io.skep.files.TextFile;
+import io.skep.model.display.PlainText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,23 +29,26 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep verify}: checks an export without the swarm. */
+/** {@code skep verify}: checks an export, an archive or both without the swarm. */
 @Command(
     name = "verify",
     description = {
-      "Check offline that no event of an export was changed, added or removed.",
+      "Check offline that no event of an export or archive was changed, added or removed.",
       "The exit code is 1 if the check fails."
     })
 public final class VerifyCommand implements Callable<Integer> {
   private static final int GZIP = 0x1f;
 
-  @Parameters(paramLabel = "FILE", description = "a file from 'skep export'")
-  Path file = Path.of("");
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "a file from 'skep export'")
+  @Nullable Path export;
+
+  @Mixin private final ArchiveOptions archiveOptions = new ArchiveOptions();
 
   @Option(
       names = "--key",
@@ -72,7 +78,22 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<VerifierKey> trusted = keys.stream().map(VerifyCommand::key).toList();
-    print(spec, json, verify(trusted));
+    Archive archive = archiveOptions.open().orElse(null);
+    if (export == null && archive == null) {
+      throw new CommandFailed(
+          "nothing to verify (expected: the FILE of an export, --archive DIR, or both)");
+    }
+    ArchiveVerifier.Result result = verify(trusted, archive);
+    Verified whole = result.whole();
+    if (whole == null || !result.problems().isEmpty()) {
+      result
+          .problems()
+          .forEach(
+              problem -> spec.commandLine().getErr().println("skep: " + PlainText.line(problem)));
+      spec.commandLine().getErr().flush();
+      return 1;
+    }
+    print(spec, json, whole, result.pieces());
     if (trusted.isEmpty() && !json) {
       spec.commandLine()
           .getErr()
@@ -83,17 +104,42 @@ public final class VerifyCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Verified verify(List<VerifierKey> trusted) {
-    try (InputStream in = open(file);
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+  private ArchiveVerifier.Result verify(List<VerifierKey> trusted, @Nullable Archive archive) {
+    Path file = export;
+    try (InputStream in = file == null ? InputStream.nullInputStream() : open(file);
+        ProgressLine line = new ProgressLine(spec.commandLine().getErr())) {
       Earlier earlier = old == null ? null : earlier(old, trusted);
-      return ExportVerifier.verify(
-          in, trusted, earlier, (events, all) -> progress.events("verified", events, all));
+      ExportVerifier.Progress progress = (events, all) -> line.events("verified", events, all);
+      if (archive == null) {
+        return new ArchiveVerifier.Result(alone(in, trusted, earlier, progress), 0, List.of());
+      }
+      ArchiveVerifier verifier = new ArchiveVerifier(archive, earlier, progress);
+      if (file != null) {
+        return verifier.verify(in, trusted);
+      }
+      var _ = ArchiveOptions.chain(archive);
+      return verifier.verify(trusted);
     } catch (ForgedException e) {
-      throw new CommandFailed(file + ": " + e.getMessage() + comparison());
+      throw new CommandFailed(
+          file + ": " + e.getMessage() + (file == null ? "" : comparison(file)));
     } catch (IOException e) {
-      throw new CommandFailed(file + " cannot be read: " + e);
+      throw new CommandFailed((file == null ? old : file) + " cannot be read: " + e);
     }
+  }
+
+  private static Verified alone(
+      InputStream export,
+      List<VerifierKey> trusted,
+      @Nullable Earlier earlier,
+      ExportVerifier.Progress progress)
+      throws IOException, ForgedException {
+    Verified verified = ExportVerifier.verify(export, trusted, earlier, progress);
+    if (earlier != null && earlier.checkpoint().size() < verified.start().after()) {
+      throw new CommandFailed(
+          "%s ends at event %d, which is in the archive (expected: also --archive DIR --key-file FILE)"
+              .formatted(earlier.name(), earlier.checkpoint().size()));
+    }
+    return verified;
   }
 
   private static VerifierKey key(String text) {
@@ -149,7 +195,7 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   /** Names the first event that differs from the other export, if there is one. */
-  private String comparison() {
+  private String comparison(Path file) {
     Path other = old;
     try {
       if (other != null && isExport(other)) {
@@ -167,7 +213,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return "";
   }
 
-  static void print(CommandSpec spec, boolean json, Verified verified) {
+  static void print(CommandSpec spec, boolean json, Verified verified, int pieces) {
     PrintWriter out = spec.commandLine().getOut();
     String last = verified.last() == null ? "" : verified.last().toString();
     Checkpoint checkpoint = verified.checkpoint();
@@ -175,12 +221,22 @@ public final class VerifyCommand implements Callable<Integer> {
       ObjectNode all = ApiClient.JSON.createObjectNode();
       all.put("events", checkpoint.size())
           .put("emptied", verified.emptied())
+          .put("archived", verified.start().after())
+          .put("pieces", pieces)
           .put("last", last)
           .put("root", checkpoint.root().toString());
       verified.signers().forEach(key -> all.withArray("keys").add(key.toString()));
       out.println(all.toPrettyString());
     } else {
       out.printf("%d events, the last of %s%n", checkpoint.size(), Moment.whole(last));
+      if (verified.start().after() > 0) {
+        out.printf(
+            "%d of them are in the archive, which 'skep verify --archive' checks%n",
+            verified.start().after());
+      }
+      if (pieces > 0) {
+        out.printf("%d %s of the archive%n", pieces, pieces == 1 ? "piece" : "pieces");
+      }
       if (verified.emptied() > 0) {
         out.printf("%d of them have no content any more%n", verified.emptied());
       }

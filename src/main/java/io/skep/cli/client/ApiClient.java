@@ -75,7 +75,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Creates a client for streaming responses, without a timeout on reads. */
-  static ApiClient streaming(Endpoint host) {
+  public static ApiClient streaming(Endpoint host) {
     return new ApiClient(host, Duration.ZERO);
   }
 

@@ -1,6 +1,8 @@
 package io.skep.daemon.manager;
 
+import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.output.LastOutput;
+import io.skep.audit.retention.HistoryArchiver;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.TrailConfig;
 import io.skep.command.RefusalLimit;
@@ -12,6 +14,7 @@ import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
+import io.skep.files.Directories;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.Agents;
 import io.skep.leader.Duties;
@@ -22,6 +25,7 @@ import io.skep.model.NodeId;
 import io.skep.node.SwarmSecretBox;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.TransferProgress;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,11 +42,13 @@ final class LeaderParts {
   final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
   final CompletableFuture<LastOutput> output = new CompletableFuture<>();
   final CompletableFuture<Agents> announcer = new CompletableFuture<>();
+  final CompletableFuture<EventTree> tree = new CompletableFuture<>();
   final NodeClocks clocks = new NodeClocks();
   final TransferProgress progress = new TransferProgress();
   final RefusalLimit refusals = new RefusalLimit(this::recordRefusal);
 
   private final Settings settings;
+  private final Path dataDir;
   private final Duties.Outside outside;
   private final Agents agents;
   private final IdSource ids;
@@ -51,6 +57,7 @@ final class LeaderParts {
   LeaderParts(
       NodeContext context, Duties.Outside outside, IdSource ids, Supplier<ManagerSystem> system) {
     this.settings = context.settings();
+    this.dataDir = Directories.parent(context.folder());
     this.outside = outside;
     this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
     this.ids = ids;
@@ -71,6 +78,7 @@ final class LeaderParts {
             clocks,
             refusals,
             RetentionSettings.of(settings.all().getConfig("skep")),
+            new HistoryArchiver.Local(tree, dataDir, TrailConfig.of(settings.all()).isPresent()),
             TrailConfig.of(settings.all()),
             settings.discovery(),
             output,

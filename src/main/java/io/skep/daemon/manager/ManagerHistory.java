@@ -12,7 +12,11 @@ import io.skep.daemon.peers.NodeContext;
 import io.skep.journal.SwarmJournal;
 
 /** What a manager derives from its log besides the view, and the backups of it. */
-record ManagerHistory(LastOutput output, EventHistory events, EventTree tree, LiveBackup backups) {
+record ManagerHistory(
+    LastOutput output,
+    EventHistory events,
+    EventTree tree,
+    LiveBackup backups) {
   static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderParts leader) {
     SwarmJournal journal = system.journal();
     LastOutput output =
@@ -26,10 +30,12 @@ record ManagerHistory(LastOutput output, EventHistory events, EventTree tree, Li
                 context.clock()),
             new OutputFiles(context.folder(), context.keys().vault()));
     leader.output.complete(output);
+    EventTree tree = ManagerFiles.tree(context, journal);
+    leader.tree.complete(tree);
     return new ManagerHistory(
         output,
         new EventHistory(journal.log()),
-        ManagerFiles.tree(context, journal),
+        tree,
         new LiveBackup(
             new StoredSwarm(context.folder(), context.state(), context.keys()),
             context.settings().all(),

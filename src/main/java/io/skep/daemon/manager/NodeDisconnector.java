@@ -6,6 +6,7 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.model.NodeId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.RemovedNodes;
+import io.skep.state.SwarmView;
 import io.skep.transport.ControlServer;
 import java.util.List;
 import java.util.Set;
@@ -57,11 +58,16 @@ final class NodeDisconnector {
         }
         case NodeEvent.ManagerStatusChanged changed when changed.managerStatus() == null ->
             disconnect(new NodeId(event.id()));
-        default -> {
-          // No effect on connections.
-        }
+        default -> event.archivedState().ifPresent(state -> jumpTo(state.view()));
       }
     }
+  }
+
+  /** Any node may have been removed or demoted in the events that this manager has missed. */
+  private void jumpTo(SwarmView view) {
+    begin(view.removedNodes());
+    view.removedNodes().all().forEach(this::disconnect);
+    view.nodes().keySet().forEach(this::disconnect);
   }
 
   /** Closes the node's connections. A demoted manager can reconnect as a worker. */

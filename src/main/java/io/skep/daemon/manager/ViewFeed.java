@@ -7,6 +7,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
+import io.skep.model.EventPlace;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import java.util.List;
@@ -32,7 +33,9 @@ final class ViewFeed implements EventListener {
   @Override
   public void onEvents(List<StoredEvent> events) {
     try {
-      List<LoggedEvent> logged = reader.read(events);
+      // A view that is behind the archive waits for the state at its end.
+      List<LoggedEvent> logged =
+          reader.read(events.stream().filter(event -> event.place() == EventPlace.LIVE).toList());
       follower.accept(logged);
       view.feed(logged);
     } catch (JournalUnavailableException retried) {

@@ -3,17 +3,12 @@ package io.skep.daemon.rehearsal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.api.SwarmApi;
-import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.LeaderClient;
-import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.audit.history.EventHistory;
 import io.skep.command.SwarmClock;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.settings.Settings;
-import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.files.Directories;
@@ -113,8 +108,8 @@ final class LeaderWarmup implements AutoCloseable {
             view -> dependencies(settings, journal, box, ids))) {
       system.awaitLed(LED);
       Router.Builder routes = Router.builder();
-      ActiveSwarm active = active(system, journal, box, ids);
-      SwarmApi.addTo(routes, engineProxy, new WarmupSwarm(active), settings.keyMemory());
+      FixedSwarm swarm = FixedSwarm.of(system.view(), system.commands(), journal.log(), box, ids);
+      SwarmApi.addTo(routes, engineProxy, swarm, settings.keyMemory());
       int made = write(new ForwardedApi(routes.build(), actors), writes);
       awaitNoTasks(system);
       return made;
@@ -141,23 +136,6 @@ final class LeaderWarmup implements AutoCloseable {
         ids,
         box,
         term -> Duties.orchestration(term, monitoring, dispatcher -> {}));
-  }
-
-  private static ActiveSwarm active(
-      ManagerSystem system, SwarmJournal journal, SecretBox box, IdSource ids) {
-    return new ActiveSwarm(
-        system.view(),
-        system.commands(),
-        (task, options, sink) -> () -> {},
-        NetworkCheck.withoutAgents(system.view()),
-        SwarmHistory.of(new EventHistory(journal.log())),
-        box,
-        (root, request) -> {
-          throw new IllegalStateException("a warm-up uses no external CA");
-        },
-        (meta, kind, id, reason) -> {},
-        LeaderClient.ALONE,
-        ids);
   }
 
   private int write(ForwardedApi api, int writes) throws InterruptedException {

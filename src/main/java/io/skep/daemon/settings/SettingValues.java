@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 /** Checks the values of Skep's settings, and replaces those that a daemon must not use. */
 public final class SettingValues {
   private static final String AGE = "skep.retention.age";
+  private static final String ARCHIVE = "skep.retention.archive";
   private static final String SIZE = "skep.retention.size";
   private static final String KEY_MEMORY = "skep.api.key-memory";
 
@@ -78,7 +79,15 @@ public final class SettingValues {
   private void text(String key, String text) {
     if (CURLY_QUOTES.matcher(text).find() || text.matches("'.*'")) {
       warn(key, "has quotation marks that count as part of the value (expected: \"...\")");
+    } else if (key.equals(ARCHIVE) && hasArchive() && !text.startsWith("/")) {
+      warn(
+          key,
+          "is no absolute path, so no history is archived or removed (expected: such as /var/lib/skep-archive)");
     }
+  }
+
+  private boolean hasArchive() {
+    return !all.getString(ARCHIVE).isEmpty() && !ValueKind.isOff(all, ARCHIVE);
   }
 
   private void amount(String key, ValueKind kind, long amount) {
@@ -127,7 +136,9 @@ public final class SettingValues {
     boolean inMinutes = IN_M.matcher(all.getString(key)).matches();
     String minutes = "means minutes, not months (expected: days such as 180d, or \"minutes\")";
     boolean belowKeys =
-        key.equals(AGE) && amount < all.getDuration(KEY_MEMORY, TimeUnit.MILLISECONDS);
+        key.equals(AGE)
+            && !hasArchive()
+            && amount < all.getDuration(KEY_MEMORY, TimeUnit.MILLISECONDS);
     if (inMinutes && belowKeys) {
       refuse(key, minutes, KEPT);
     } else if (inMinutes) {

@@ -44,12 +44,11 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
     return switch (event) {
       case RequestServed served -> new RequestState.Served(keys(known).and(key(served)));
       case RequestBegun begun -> new Request(begun.digest(), meta.time(), null);
-      case RequestAnswered answered -> {
-        if (state == null) {
-          throw new IllegalStateException("request: starts with its answer");
-        }
-        yield new Request(state.digest(), state.begunAt(), answered.answer());
-      }
+      // The beginning of a request whose key has expired may be in the archive.
+      case RequestAnswered answered ->
+          state == null
+              ? new RequestState.Served(RecentKeys.NONE)
+              : new Request(state.digest(), state.begunAt(), answered.answer());
     };
   }
 

@@ -14,8 +14,8 @@ import java.time.Instant;
  * @param events how many events have lost their content, together with those of earlier horizons
  * @param derived the parts of the state at the horizon that no longer follow from the events left
  */
-public record HistoryRemoved(
-    long index, Instant time, long from, long events, DerivedState derived) {
+public record HistoryRemoved(long index, Instant time, long from, long events, DerivedState derived)
+    implements HistoryEvent {
   /** The id of the only entity with these events. */
   public static final String ID = "swarm";
 }

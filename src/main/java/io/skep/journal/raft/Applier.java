@@ -106,7 +106,7 @@ final class Applier {
    *
    * @param outcomes one result per operation
    * @param events the events that were added
-   * @param freed the size of the rows that were replaced, in bytes
+   * @param freed the size of the rows that were replaced or deleted, in bytes
    */
   record Applied(List<OperationResult> outcomes, List<EventStore.IndexedRow> events, long freed) {}
 
@@ -144,6 +144,7 @@ final class Applier {
         case Operation.SkipNumbers skip -> skip(skip);
         case Operation.DeleteEvents delete -> delete(delete);
         case Operation.EmptyEvents empty -> empty(empty);
+        case Operation.RemoveEvents remove -> remove(remove);
         case Operation.SaveSnapshot save -> save(save);
         case Operation.DeleteSnapshots delete -> delete(delete);
         case Operation.OpenTerm open -> openTerm(open);
@@ -224,6 +225,26 @@ final class Applier {
                 empty.persistenceId(), 0, empty.toSequenceNr(), 0, Long.MAX_VALUE));
       }
       return delete(new Operation.DeleteEvents(empty.persistenceId(), empty.toSequenceNr()));
+    }
+
+    private OperationResult remove(Operation.RemoveEvents remove) {
+      long start = remove.start().index();
+      if (start > state.start().index() && start < state.lastEvent()) {
+        state = state.withStart(remove.start());
+      }
+      for (long index : remove.indexes()) {
+        if (index <= state.start().index()) {
+          store.event(index).ifPresent(row -> remove(index, row));
+        }
+      }
+      return new Done(0);
+    }
+
+    private void remove(long index, EventRow row) {
+      var entityHead = headOf(row.persistenceId());
+      boolean isLast = row.sequenceNr() >= entityHead.highest();
+      freed += change.removeEvent(index, row);
+      change.putHead(row.persistenceId(), isLast ? EntityHead.NONE : entityHead.shortened());
     }
 
     private OperationResult save(Operation.SaveSnapshot save) {

@@ -241,24 +241,25 @@ final class EventStore implements AutoCloseable {
    * for 100 MB. Other uses of the store wait only if it is closed or replaced meanwhile.
    */
   void compact() {
-    long last = state().lastEvent();
-    for (long first = 0; first <= last; first += COMPACTED_TOGETHER) {
+    var state = state();
+    for (long first = 0; first <= state.lastEvent(); ) {
       long from = first;
-      reading(() -> compacted(files.events(), from));
+      long until = Math.max(first, state.start().index()) + COMPACTED_TOGETHER;
+      reading(() -> compacted(files.events(), from, until));
+      first = until;
     }
     for (var family : List.of(files.replay(), files.entities(), files.snapshots())) {
-      reading(() -> compacted(family, -1));
+      reading(() -> compacted(family, -1, -1));
     }
   }
 
   /** Compacts some events, or all of another family if the index is negative. */
-  private boolean compacted(ColumnFamilyHandle family, long from) {
+  private boolean compacted(ColumnFamilyHandle family, long from, long until) {
     try {
       if (from < 0) {
         files.db().compactRange(family);
       } else {
-        var end = StoreKeys.event(from + COMPACTED_TOGETHER);
-        files.db().compactRange(family, StoreKeys.event(from), end);
+        files.db().compactRange(family, StoreKeys.event(from), StoreKeys.event(until));
       }
       return true;
     } catch (RocksDBException e) {

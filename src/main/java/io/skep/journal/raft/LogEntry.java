@@ -1,6 +1,7 @@
 package io.skep.journal.raft;
 
 import io.skep.journal.EmptiedPayload;
+import io.skep.journal.LogStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -22,6 +23,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
   private static final int OPEN_TERM = 5;
   private static final int SKIP_NUMBERS = 6;
   private static final int EMPTY_EVENTS = 7;
+  private static final int REMOVE_EVENTS = 8;
 
   /** The maximum size of the part before the operations. */
   static final int HEADER_BYTES = 40;
@@ -88,6 +90,13 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
             .varLong(empty.events().size());
         empty.events().forEach(event -> out.varLong(event.index()).raw(event.sha256()));
       }
+      case Operation.RemoveEvents remove -> {
+        out.put(REMOVE_EVENTS)
+            .varLong(remove.start().index())
+            .varLong(remove.start().writtenAt())
+            .varLong(remove.indexes().size());
+        remove.indexes().forEach(out::varLong);
+      }
       case Operation.SaveSnapshot save -> {
         var payload = new ByteWriter(save.payload().sealed().length + 64);
         save.payload().writeTo(payload);
@@ -130,10 +139,11 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
               in.string(), in.varLong(), in.varLong(), in.varLong(), in.varLong());
       case OPEN_TERM -> new Operation.OpenTerm(in.varLong(), in.string(), in.varLong());
       case EMPTY_EVENTS -> readEmpty(in);
+      case REMOVE_EVENTS -> readRemove(in);
       case SKIP_NUMBERS -> new Operation.SkipNumbers(in.string(), in.varLong(), in.varLong());
       default ->
           throw new IllegalArgumentException(
-              "operation of kind " + kind + " at offset " + in.offset() + " (expected: 1 to 7)");
+              "operation of kind " + kind + " at offset " + in.offset() + " (expected: 1 to 8)");
     };
   }
 
@@ -146,6 +156,16 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
       events.add(new Operation.Digest(in.varLong(), in.take(EmptiedPayload.DIGEST_BYTES)));
     }
     return new Operation.EmptyEvents(persistenceId, to, events);
+  }
+
+  private static Operation readRemove(ByteReader in) {
+    var start = new LogStart(in.varLong(), in.varLong());
+    int count = in.varInt();
+    var indexes = new ArrayList<Long>(Math.min(count, in.remaining()));
+    for (int i = 0; i < count; i++) {
+      indexes.add(in.varLong());
+    }
+    return new Operation.RemoveEvents(start, indexes);
   }
 
   private static Operation readWrite(ByteReader in) {

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.LogStart;
 import io.skep.journal.TermOpened;
 import java.util.List;
 
@@ -52,6 +53,18 @@ sealed interface Operation {
    * @param sha256 32 bytes
    */
   record Digest(long index, byte[] sha256) {}
+
+  /**
+   * Moves the start of the log forward, and deletes events up to it.
+   *
+   * @param indexes in ascending order
+   */
+  record RemoveEvents(LogStart start, List<Long> indexes) implements Operation {
+    @Override
+    public String persistenceId() {
+      return LogStart.PERSISTENCE_ID;
+    }
+  }
 
   /** Saves a snapshot. It replaces one with the same sequence number. */
   record SaveSnapshot(String persistenceId, long sequenceNr, long writtenAt, PayloadBody payload)

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.LogStart;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import io.skep.raft.GroupConfig;
@@ -89,6 +90,11 @@ public final class RaftEventSource implements EventSource {
   @Override
   public long last() {
     return store.state().lastEvent();
+  }
+
+  @Override
+  public LogStart start() {
+    return store.state().start();
   }
 
   @Override

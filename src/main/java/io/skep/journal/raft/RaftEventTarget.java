@@ -1,5 +1,9 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.EventLog;
+import io.skep.journal.LogStart;
+import io.skep.journal.PayloadCipher;
+import io.skep.journal.PayloadCodec;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
@@ -48,16 +52,21 @@ public final class RaftEventTarget implements EventTarget {
   }
 
   @Override
+  public void startAt(LogStart start) {
+    try (var change = store.change()) {
+      change.commit(store.state().withStart(start));
+    }
+  }
+
+  @Override
   public void add(List<CopiedEvent> events) {
     try (var change = store.change()) {
       var state = store.state();
       for (var event : events) {
         change.putEvent(event.index(), row(event));
-        var entityHead =
-            change
-                .heads()
-                .computeIfAbsent(event.persistenceId(), store::head)
-                .withHighest(event.sequenceNr());
+        var before = change.heads().computeIfAbsent(event.persistenceId(), store::head);
+        boolean followsGap = state.start().index() > 0 && event.sequenceNr() > before.highest() + 1;
+        var entityHead = (followsGap ? before.shortened() : before).withHighest(event.sequenceNr());
         // Single emptied events of an entity that goes on do not hide the ones before them.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
@@ -88,6 +97,11 @@ public final class RaftEventTarget implements EventTarget {
   @Override
   public EventSource written() {
     return RaftEventSource.of(store);
+  }
+
+  /** Returns what was added so far as a log, which does not grow. */
+  public EventLog log(PayloadCipher cipher, PayloadCodec codec) {
+    return new StoreEventLog(store, new Applier(store), new EventReader(cipher, codec));
   }
 
   /** Makes the store the checkpoint with which the group begins. */

@@ -3,6 +3,7 @@ package io.skep.journal.raft;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.LogStart;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.PayloadCodec;
 import io.skep.journal.StoredEvent;
@@ -197,6 +198,16 @@ public final class RaftJournal implements SwarmJournal {
             .toList();
     return write(new Operation.EmptyEvents(persistenceId, 0, digests))
         .thenAccept(RaftWriteJournal::accepted);
+  }
+
+  @Override
+  public boolean canArchive() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<?> remove(LogStart start, List<Long> indexes) {
+    return write(new Operation.RemoveEvents(start, indexes)).thenAccept(RaftWriteJournal::accepted);
   }
 
   private static Operation.Digest digest(StoredEvent event) {

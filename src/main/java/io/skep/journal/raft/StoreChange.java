@@ -51,6 +51,18 @@ final class StoreChange implements AutoCloseable {
     }
   }
 
+  /** Deletes an event, and returns about how many bytes it took. */
+  long removeEvent(long index, EventRow row) {
+    byte[] key = StoreKeys.numbered(row.persistenceId(), row.sequenceNr());
+    try {
+      batch.delete(files.events(), StoreKeys.event(index));
+      batch.delete(files.replay(), key);
+      return (long) row.toBytes().length + key.length;
+    } catch (RocksDBException e) {
+      throw new StoreFailedException("cannot remove event " + index, e);
+    }
+  }
+
   void hideEvents(String persistenceId, long from, long to) {
     try {
       if (to - from >= SINGLE_DELETES) {
@@ -88,7 +100,12 @@ final class StoreChange implements AutoCloseable {
   void commit(StoreState state) {
     try {
       for (var head : heads.entrySet()) {
-        batch.put(files.entities(), StoreKeys.entity(head.getKey()), head.getValue().toBytes());
+        byte[] key = StoreKeys.entity(head.getKey());
+        if (head.getValue().equals(EntityHead.NONE)) {
+          batch.delete(files.entities(), key);
+        } else {
+          batch.put(files.entities(), key, head.getValue().toBytes());
+        }
       }
       batch.put(files.meta(), StoreKeys.STATE, state.toBytes());
     } catch (RocksDBException e) {

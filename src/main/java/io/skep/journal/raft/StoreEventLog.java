@@ -1,10 +1,13 @@
 package io.skep.journal.raft;
 
+import io.skep.entity.subscription.Subscription;
 import io.skep.journal.EventListener;
 import io.skep.journal.EventLog;
 import io.skep.journal.LogSubscription;
+import io.skep.journal.Pages;
 import io.skep.journal.RecentEvents;
 import io.skep.journal.StoredEvent;
+import io.skep.model.EventPlace;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +16,8 @@ import java.util.stream.Stream;
 
 /** The {@link EventLog} of the store, with a cache of the latest events. */
 final class StoreEventLog implements EventLog {
+
+  private static final int PAGE = 1_000;
 
   private final EventStore store;
   private final Applier applier;
@@ -40,17 +45,58 @@ final class StoreEventLog implements EventLog {
       return List.of();
     }
     var known = recent.after(afterIndex, limit);
-    if (!known.isEmpty()) {
+    if (!known.isEmpty() && afterIndex >= archived()) {
       return known;
     }
-    var stored = store.eventsAfter(afterIndex, limit).stream().map(reader::event).toList();
+    var rows = store.eventsAfter(afterIndex, limit);
+    // Read after the rows, so that it accounts for any gap in them.
+    var start = store.state().start();
+    if (afterIndex < start.index()) {
+      var kept =
+          rows.stream()
+              .filter(row -> row.index() < start.index())
+              .map(row -> placed(row, start.index()))
+              .toList();
+      return kept.isEmpty() ? List.of(start.standIn()) : kept;
+    }
+    var stored = rows.stream().map(reader::event).toList();
     recent.check(stored);
     return stored;
   }
 
   @Override
+  public long archived() {
+    return applier.state().start().index();
+  }
+
+  @Override
+  public Stream<StoredEvent> kept() {
+    long archived = archived();
+    return Pages.stream(
+            () -> store.eventsAfter(0, PAGE), last -> store.eventsAfter(last.index(), PAGE))
+        .takeWhile(row -> row.index() <= archived)
+        .map(row -> placed(row, archived));
+  }
+
+  @Override
+  public boolean isShortened(String persistenceId) {
+    return archived() > 0 && applier.head(persistenceId).isShortened();
+  }
+
+  /** The entity of a row may have been forgotten since the row was read. */
+  private StoredEvent placed(EventStore.IndexedRow indexed, long archived) {
+    var event = reader.event(indexed);
+    if (indexed.index() > archived) {
+      return event;
+    }
+    var head = applier.head(event.persistenceId());
+    boolean isDetached = event.sequenceNr() > 1 && (head.isShortened() || head.highest() == 0);
+    return event.placed(isDetached ? EventPlace.DETACHED : EventPlace.KEPT);
+  }
+
+  @Override
   public Optional<StoredEvent> get(long index) {
-    return store.event(index).map(row -> reader.event(new EventStore.IndexedRow(index, row)));
+    return store.event(index).map(row -> placed(new EventStore.IndexedRow(index, row), archived()));
   }
 
   @Override
@@ -76,7 +122,7 @@ final class StoreEventLog implements EventLog {
             persistenceId,
             Math.max(from, entityHead.deletedTo() + 1),
             Math.min(to, entityHead.highest()))
-        .map(reader::event);
+        .map(row -> placed(row, archived()));
   }
 
   @Override

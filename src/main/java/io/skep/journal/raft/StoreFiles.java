@@ -155,9 +155,9 @@ final class StoreFiles implements AutoCloseable {
     return families.get(4);
   }
 
-  /** The size of the files in bytes, without what is not flushed yet. */
+  /** The size of the files in bytes, with the events that are not flushed yet. */
   long bytes() {
-    long sum = 0;
+    long sum = property(events(), "rocksdb.cur-size-all-mem-tables");
     for (var family : families) {
       sum += property(family, "rocksdb.live-sst-files-size");
     }
@@ -177,7 +177,9 @@ final class StoreFiles implements AutoCloseable {
       throws RocksDBException {
     var found = new ArrayList<EventStore.IndexedRow>();
     long bytes = 0;
-    for (long first = from; first <= to && found.isEmpty(); first += READ_CHUNK) {
+    for (long first = from;
+        first <= to;
+        first = nextNumber(persistenceId, first + READ_CHUNK, to)) {
       for (long index : indexes(persistenceId, first, Math.min(to, first + READ_CHUNK - 1))) {
         var row = db.get(events(), StoreKeys.event(index));
         if (row != null) {
@@ -188,8 +190,28 @@ final class StoreFiles implements AutoCloseable {
           break;
         }
       }
+      if (!found.isEmpty()) {
+        break;
+      }
     }
     return found;
+  }
+
+  /**
+   * Skips a gap in an entity's numbers; returns more than {@code to} if it has no event up to
+   * there.
+   */
+  private long nextNumber(String persistenceId, long from, long to) throws RocksDBException {
+    if (from > to) {
+      return from;
+    }
+    try (var upper = new Slice(StoreKeys.numbered(persistenceId, to + 1));
+        var options = new ReadOptions().setIterateUpperBound(upper);
+        var at = db.newIterator(replay(), options)) {
+      at.seek(StoreKeys.numbered(persistenceId, from));
+      at.status();
+      return at.isValid() ? StoreKeys.sequenceNr(at.key()) : to + 1;
+    }
   }
 
   private List<Long> indexes(String persistenceId, long from, long to) throws RocksDBException {

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.LogStart;
 import java.util.UUID;
 
 /**
@@ -10,33 +11,48 @@ import java.util.UUID;
  * @param lastEvent the index of the latest event, 0 for none
  * @param openTerm the latest opened term, 0 for none
  * @param opener identifies the process that opened it
+ * @param start stored only if history has moved to an archive
  */
-record StoreState(long appliedTerm, long appliedIndex, long lastEvent, long openTerm, UUID opener) {
+record StoreState(
+    long appliedTerm,
+    long appliedIndex,
+    long lastEvent,
+    long openTerm,
+    UUID opener,
+    LogStart start) {
   private static final int FORMAT = 1;
-  static final StoreState EMPTY = new StoreState(0, -1, 0, 0, new UUID(0, 0));
+  static final StoreState EMPTY = new StoreState(0, -1, 0, 0, new UUID(0, 0), LogStart.NONE);
 
   StoreState applied(long term, long index) {
-    return new StoreState(term, index, lastEvent, openTerm, opener);
+    return new StoreState(term, index, lastEvent, openTerm, opener, start);
   }
 
   StoreState withLastEvent(long index) {
-    return new StoreState(appliedTerm, appliedIndex, index, openTerm, opener);
+    return new StoreState(appliedTerm, appliedIndex, index, openTerm, opener, start);
   }
 
   StoreState opened(long term, UUID by) {
-    return new StoreState(appliedTerm, appliedIndex, lastEvent, term, by);
+    return new StoreState(appliedTerm, appliedIndex, lastEvent, term, by, start);
+  }
+
+  StoreState withStart(LogStart next) {
+    return new StoreState(appliedTerm, appliedIndex, lastEvent, openTerm, opener, next);
   }
 
   byte[] toBytes() {
-    return new ByteWriter(64)
-        .put(FORMAT)
-        .varLong(appliedTerm)
-        .varLong(appliedIndex)
-        .varLong(lastEvent)
-        .varLong(openTerm)
-        .fixedLong(opener.getMostSignificantBits())
-        .fixedLong(opener.getLeastSignificantBits())
-        .toBytes();
+    var out =
+        new ByteWriter(64)
+            .put(FORMAT)
+            .varLong(appliedTerm)
+            .varLong(appliedIndex)
+            .varLong(lastEvent)
+            .varLong(openTerm)
+            .fixedLong(opener.getMostSignificantBits())
+            .fixedLong(opener.getLeastSignificantBits());
+    if (start.index() > 0) {
+      out.varLong(start.index()).varLong(start.writtenAt());
+    }
+    return out.toBytes();
   }
 
   static StoreState of(byte[] bytes) {
@@ -51,6 +67,7 @@ record StoreState(long appliedTerm, long appliedIndex, long lastEvent, long open
         in.varLong(),
         in.varLong(),
         in.varLong(),
-        new UUID(in.fixedLong(), in.fixedLong()));
+        new UUID(in.fixedLong(), in.fixedLong()),
+        in.remaining() == 0 ? LogStart.NONE : new LogStart(in.varLong(), in.varLong()));
   }
 }

@@ -35,12 +35,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores views in a directory as the log grows, each in a file.
  *
- * <p>They are a cache: what is missing is computed from the log. Files of another version of Skep,
+ * <p>They are a cache: what is missing is computed from the log. Files of another {@link #FOLD},
  * damaged ones, and those that do not match the log are deleted. They are encrypted like the
  * events. Thread-safe.
  */
 public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ViewCheckpoints.class);
+
+  /**
+   * Names the rules by which views follow from events. It changes only with a release that computes
+   * another view from the same events, so that other upgrades need not read the log.
+   */
+  static final String FOLD = "fold-1";
 
   /** How long a start waits for a database that has not responded yet. */
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);
@@ -109,7 +115,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   public static ViewCheckpoints open(
       Path folder, EventLog log, PayloadCipher cipher, Limits limits, BooleanSupplier settled)
       throws IOException {
-    Path own = folder.resolve(FoldVersion.current());
+    Path own = folder.resolve(FOLD);
     Files.createDirectories(own);
     ViewCheckpoints checkpoints = new ViewCheckpoints(own, log, cipher, limits, settled);
     for (Path other : list(folder)) {
@@ -177,7 +183,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   @Override
   public SwarmView read(long index) {
     CheckpointFile file = files.get(index);
-    if (file == null) {
+    if (file == null || index <= log.archived()) {
       return SwarmView.empty();
     }
     try (InputStream disk = new BufferedInputStream(Files.newInputStream(file.path()));
@@ -211,6 +217,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     files.headMap(view.horizon().index()).values().forEach(this::forget);
     long newest = files.isEmpty() ? 0 : files.lastKey();
     if (view.index() - newest >= distance(view)
+        && view.index() > log.archived()
         && System.nanoTime() - notBefore >= 0
         && settled.getAsBoolean()
         && !writer.isShutdown()

@@ -22,18 +22,25 @@ import com.fasterxml.jackson.datatype.pcollections.PCollectionsModule;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.state.ArchivedState;
 import io.skep.state.ObjectName;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/** Writes and reads a view as CBOR. Only the version of Skep that wrote a view can read it. */
+/**
+ * Writes and reads a view as CBOR. The log has views in this form in place of archived events, so
+ * later releases must read it; see {@code docs/storage-format.md}.
+ */
 public final class ViewFormat {
   private static final String SEPARATOR = "|";
 
@@ -46,6 +53,7 @@ public final class ViewFormat {
           .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
           .visibility(PropertyAccessor.FIELD, Visibility.ANY)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
           .build();
 
@@ -67,6 +75,18 @@ public final class ViewFormat {
   /** Reads a view. */
   public static SwarmView read(InputStream in) throws IOException {
     return CBOR.readValue(in, SwarmView.class);
+  }
+
+  /** Returns a state, compressed. */
+  public static byte[] packed(ArchivedState state) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    CBOR.writeValue(new GZIPOutputStream(bytes), state);
+    return bytes.toByteArray();
+  }
+
+  /** Reads what {@link #packed} has returned. */
+  public static ArchivedState unpacked(InputStream in) throws IOException {
+    return CBOR.readValue(new GZIPInputStream(in), ArchivedState.class);
   }
 
   /** The keys of maps that are no single value, and sorted maps, which Jackson does not know. */

@@ -11,6 +11,17 @@ components:
       description: Retention has moved the point from which the history is complete.
       properties:
         index: { description: the event from which on past states are exact }
+    StateRecordedData:
+      description: A part of the state that replaces the archived events. The part is not shown.
+      properties:
+        index: { description: the event after which the swarm had that state }
+    HistoryArchivedData:
+      description: >-
+        The events up to an index are in the archive. A reader that is behind them also gets this
+        event in place of the last of them.
+      properties:
+        index: { description: the last event in the archive }
+        piece: { description: the name of the archive's file that ends with it }
     SwarmInitializedData: { description: The swarm was created. }
     SwarmUpdatedData:
       description: The spec of the swarm was changed, or the swarm was restored.

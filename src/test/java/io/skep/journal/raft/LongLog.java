@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import io.skep.entity.task.TaskEvent;
 import io.skep.journal.EventSerializer;
 import io.skep.journal.PayloadCodec;
 import io.skep.journal.PayloadKey;
@@ -76,12 +77,28 @@ public final class LongLog {
    */
   public static void append(
       RaftJournal journal, Iterator<LoggedEvent> events, long count, int underWay) {
-    Map<String, Long> numbers = new HashMap<>();
+    append(journal, events, count, underWay, new HashMap<>());
+  }
+
+  /**
+   * The same for a log that has some of the objects.
+   *
+   * @param numbers the last sequence number of each of these, which is kept up to date
+   */
+  public static void append(
+      RaftJournal journal,
+      Iterator<LoggedEvent> events,
+      long count,
+      int underWay,
+      Map<String, Long> numbers) {
     Semaphore free = new Semaphore(underWay);
     for (long written = 0; written < count; written++) {
       LoggedEvent event = events.next();
       String entity = event.persistenceId();
       long number = numbers.merge(entity, 1L, Long::sum);
+      if (event.recorded().event() instanceof TaskEvent.TaskRemoved) {
+        numbers.remove(entity);
+      }
       long time = event.recorded().meta().time().toEpochMilli();
       EventBody body = new EventBody(time, "", journal.sealEvent(event.recorded(), entity, number));
       free.acquireUninterruptibly();
@@ -107,7 +124,7 @@ public final class LongLog {
   }
 
   /** Serializes events as the daemon does. */
-  private static final class Codec implements PayloadCodec {
+  public static final class Codec implements PayloadCodec {
     private final EventSerializer serializer = new EventSerializer();
 
     @Override

@@ -1,21 +1,49 @@
 package io.skep.daemon.rehearsal;
 
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LeaderClient;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.gate.SwarmLifecycle;
+import io.skep.audit.history.EventHistory;
 import io.skep.ca.UnlockKey;
+import io.skep.command.Commands;
+import io.skep.diagnosis.network.NetworkCheck;
+import io.skep.journal.EventLog;
+import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.SecretBox;
+import io.skep.state.LiveView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The swarm of a {@link LeaderWarmup}. It cannot be joined or left. */
-record WarmupSwarm(ActiveSwarm active) implements SwarmLifecycle {
+/** A swarm without nodes, such as that of a {@link LeaderWarmup}. It cannot be joined or left. */
+public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
+  /** Creates it for a manager that is alone. */
+  public static FixedSwarm of(
+      LiveView view, Commands commands, EventLog log, SecretBox box, IdSource ids) {
+    return new FixedSwarm(
+        new ActiveSwarm(
+            view,
+            commands,
+            (task, options, sink) -> () -> {},
+            NetworkCheck.withoutAgents(view),
+            SwarmHistory.of(new EventHistory(log)),
+            box,
+            (root, request) -> {
+              throw new IllegalStateException("this swarm uses no external CA");
+            },
+            (meta, kind, id, reason) -> {},
+            LeaderClient.ALONE,
+            ids));
+  }
+
   @Override
   public CompletionStage<?> settled() {
     return CompletableFuture.completedFuture(true);
@@ -71,6 +99,6 @@ record WarmupSwarm(ActiveSwarm active) implements SwarmLifecycle {
 
   private static <T> CompletionStage<T> stays() {
     return CompletableFuture.failedFuture(
-        new IllegalStateException("a warm-up has no way in or out"));
+        new IllegalStateException("this swarm has no way in or out"));
   }
 }

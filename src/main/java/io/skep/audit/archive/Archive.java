@@ -1,0 +1,107 @@
+package io.skep.audit.archive;
+
+import com.exceptionfactory.jagged.PayloadException;
+import io.skep.audit.proof.ForgedException;
+import io.skep.files.AgeStreams;
+import io.skep.files.Directories;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * An archive for readers.
+ *
+ * @param keys secret keys, of which one must open each piece
+ * @param pieces all that the directory has, also those that a leader wrote in vain
+ */
+public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
+  private static final Comparator<Piece> NEWEST =
+      Comparator.comparing(Piece::time).thenComparingLong(Piece::last);
+
+  /** Lists the pieces of a directory, or of the one that a piece is in, up to that piece. */
+  public static Archive at(Path place, List<String> keys) throws IOException {
+    Optional<Piece> last = Files.isRegularFile(place) ? piece(place) : Optional.empty();
+    Path directory = last.isPresent() ? Directories.parent(place) : place;
+    if (!Files.isDirectory(directory)) {
+      throw new IOException(
+          place
+              + " is no archive (expected: the directory of skep.retention.archive, or a piece in it)");
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return new Archive(
+          directory,
+          keys,
+          files
+              .flatMap(file -> piece(file).stream())
+              .filter(
+                  piece ->
+                      last.map(end -> piece.equals(end) || piece.last() < end.first()).orElse(true))
+              .toList());
+    }
+  }
+
+  private static Optional<Piece> piece(Path file) {
+    return Piece.named(String.valueOf(file.getFileName()));
+  }
+
+  /** Returns the pieces that lead to the newest one, the oldest first. Missing ones leave gaps. */
+  public List<Piece> chain() {
+    List<Piece> chain = new ArrayList<>();
+    for (Optional<Piece> next = pieces.stream().max(NEWEST);
+        next.isPresent();
+        next = before(next.get().first())) {
+      chain.add(next.get());
+    }
+    return chain.reversed();
+  }
+
+  /** Returns the piece that ends nearest before an event. */
+  Optional<Piece> before(long index) {
+    return pieces.stream()
+        .filter(piece -> piece.last() < index)
+        .max(Comparator.comparingLong(Piece::last).thenComparing(NEWEST));
+  }
+
+  /** Reads the export that a piece has inside its encryption. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(InputStream export) throws IOException, ForgedException;
+  }
+
+  /**
+   * Reads a piece.
+   *
+   * @throws ForgedException with the piece's name, if it is missing, does not open or was changed
+   */
+  public <T> T read(Piece piece, Reader<T> reader) throws ForgedException {
+    try (FileChannel file = FileChannel.open(directory.resolve(piece.name()));
+        InputStream export = new BufferedInputStream(AgeStreams.decrypting(file, keys))) {
+      return reader.read(export);
+    } catch (NoSuchFileException e) {
+      throw new ForgedException(piece + " is missing");
+    } catch (AgeStreams.WrongKey e) {
+      throw new ForgedException(
+          piece + " does not open with this key, or its beginning is damaged");
+    } catch (PayloadException e) {
+      throw new ForgedException(piece + " is damaged or cut off");
+    } catch (ForgedException e) {
+      throw new ForgedException(piece + ": " + e.getMessage());
+    } catch (IOException e) {
+      throw new ForgedException(piece + " cannot be read: " + e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+}

@@ -1,0 +1,188 @@
+package io.skep.audit.archive;
+
+import io.skep.audit.proof.CompactRange;
+import io.skep.audit.proof.EventRecord;
+import io.skep.audit.proof.ExportStart;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.Verified;
+import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.VerifierKey;
+import io.skep.model.EntityKind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that the pieces of an archive, and an export after them, are one log. It goes from the
+ * newest event back: the root of each file is the start of the one after it, so only the signature
+ * of the newest needs to be trusted. Needs some 100 bytes for each event that a file keeps from
+ * outside of its range.
+ */
+public final class ArchiveVerifier implements ExportVerifier.Progress {
+  private static final String RETENTION = EntityKind.HISTORY.persistenceId("");
+
+  private final Archive archive;
+  private final @Nullable Earlier earlier;
+  private final ExportVerifier.Progress progress;
+  private final List<String> problems = new ArrayList<>();
+
+  /** What later files say that earlier events are. */
+  private final Map<Long, Hash> claimed = new HashMap<>();
+
+  /** The events that record states, which earlier pieces have copied. */
+  private final Map<Long, Hash> records = new HashMap<>();
+
+  private final List<Long> disputed = new ArrayList<>();
+  private long done;
+  private long size;
+  private long emptied;
+  private int pieces;
+
+  /**
+   * The result.
+   *
+   * @param whole the newest file, with the emptied events of all; null if that is not intact
+   * @param problems one for each piece that is missing or wrong, the oldest first
+   */
+  public record Result(@Nullable Verified whole, int pieces, List<String> problems) {}
+
+  /**
+   * Creates it for one use.
+   *
+   * @param earlier must be the beginning of the same log; null for none
+   */
+  public ArchiveVerifier(
+      Archive archive, @Nullable Earlier earlier, ExportVerifier.Progress progress) {
+    this.archive = archive;
+    this.earlier = earlier;
+    this.progress = progress;
+  }
+
+  /** Verifies an export and all pieces before it; throws if the export itself is wrong. */
+  public Result verify(InputStream export, List<VerifierKey> keys)
+      throws IOException, ForgedException {
+    Verified newest = ExportVerifier.verify(export, keys, earlier, this);
+    done = newest.checkpoint().size() - newest.start().after();
+    back(newest.start());
+    return result(newest);
+  }
+
+  /** Verifies the newest piece, which the archive must have, and all before it. */
+  public Result verify(List<VerifierKey> keys) {
+    Piece last = archive.chain().getLast();
+    Optional<Verified> newest = verify(last, keys, earlier);
+    back(newest.map(Verified::start).orElseGet(() -> guessed(last.first())));
+    return result(
+        newest
+            .map(it -> new Verified(it.checkpoint(), it.signers(), it.last(), 0, it.start()))
+            .orElse(null));
+  }
+
+  private Result result(@Nullable Verified newest) {
+    return new Result(
+        newest == null
+            ? null
+            : new Verified(
+                newest.checkpoint(),
+                newest.signers(),
+                newest.last(),
+                newest.emptied() + emptied,
+                ExportStart.FIRST_EVENT),
+        pieces,
+        problems.reversed());
+  }
+
+  private void back(ExportStart from) {
+    ExportStart next = from;
+    while (!next.piece().isEmpty() || next.after() > 0) {
+      ExportStart start = next;
+      Piece piece =
+          Piece.named(start.piece())
+              .filter(it -> start.after() == 0 || it.last() == start.after())
+              .orElse(null);
+      if (piece == null) {
+        problems.add(
+            "the file after event " + start.after() + " does not name the piece before it");
+        next = guessed(start.after() + 1);
+        continue;
+      }
+      boolean isWithin = earlier != null && earlier.checkpoint().size() <= piece.last();
+      Optional<Verified> verified = verify(piece, List.of(), isWithin ? earlier : null);
+      if (start.after() > 0
+          && verified
+              .filter(it -> !it.checkpoint().root().equals(start.tree().root()))
+              .isPresent()) {
+        problems.add(piece + " is not of the history that follows it");
+      }
+      next = verified.map(Verified::start).orElseGet(() -> guessed(piece.first()));
+    }
+  }
+
+  /** Returns the piece before one that cannot tell, without a tree; names a gap in between. */
+  private ExportStart guessed(long first) {
+    Optional<Piece> before = archive.before(first);
+    long last = before.map(Piece::last).orElse(0L);
+    if (last + 1 < first) {
+      problems.add("no piece has the events " + (last + 1) + " to " + (first - 1));
+    }
+    return new ExportStart(CompactRange.empty(), before.map(Piece::name).orElse(""));
+  }
+
+  private Optional<Verified> verify(Piece piece, List<VerifierKey> keys, @Nullable Earlier within) {
+    try {
+      Verified verified =
+          archive.read(piece, export -> ExportVerifier.verify(export, keys, within, this));
+      if (verified.start().after() + 1 != piece.first()
+          || verified.checkpoint().size() != piece.last()) {
+        throw new ForgedException(
+            "%s has the events %d to %d"
+                .formatted(piece, verified.start().after() + 1, verified.checkpoint().size()));
+      }
+      if (!disputed.isEmpty()) {
+        problems.add(piece + " and a later file disagree about event " + disputed.getFirst());
+      }
+      pieces++;
+      emptied += verified.emptied();
+      return Optional.of(verified);
+    } catch (ForgedException e) {
+      problems.add(String.valueOf(e.getMessage()));
+      return Optional.empty();
+    } finally {
+      disputed.clear();
+      done += piece.last() - piece.first() + 1;
+    }
+  }
+
+  @Override
+  public void verified(long events, long ofFile) {
+    size = Math.max(size, ofFile);
+    progress.verified(done, size);
+  }
+
+  @Override
+  public void event(EventRecord event, Hash leaf) {
+    compare(event, claimed.remove(event.index()), leaf);
+    if (event.entity().startsWith(RETENTION)) {
+      records.put(event.index(), leaf);
+    }
+  }
+
+  @Override
+  public void kept(EventRecord event, Hash leaf) {
+    Hash known = records.get(event.index());
+    compare(event, known == null ? claimed.putIfAbsent(event.index(), leaf) : known, leaf);
+  }
+
+  private void compare(EventRecord event, @Nullable Hash known, Hash leaf) {
+    if (known != null && !known.equals(leaf) && disputed.isEmpty()) {
+      disputed.add(event.index());
+    }
+  }
+}

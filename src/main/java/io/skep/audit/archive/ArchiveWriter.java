@@ -1,0 +1,117 @@
+package io.skep.audit.archive;
+
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.Hash;
+import io.skep.files.AgeKeys;
+import io.skep.files.AgeStreams;
+import io.skep.files.AtomicFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Adds pieces to an archive. It never changes or deletes another file there.
+ *
+ * @param recipients a file with the public keys for which pieces are encrypted
+ */
+public record ArchiveWriter(Path directory, Path recipients) {
+  private static final String MARK = "skep-archive-";
+
+  /**
+   * Makes sure that this is the swarm's archive, and marks an unused directory as such. So a mount
+   * that is missing on this manager stops the archive, and does not scatter it.
+   *
+   * @param owner names the swarm
+   * @param hasPieces whether the swarm has written pieces under that name
+   */
+  public void claim(String owner, boolean hasPieces) throws IOException {
+    if (!directory.isAbsolute() || !Files.isDirectory(directory)) {
+      throw new IOException(
+          directory
+              + " is no directory on this manager (expected: the absolute path of one that all managers have mounted)");
+    }
+    Path mark = directory.resolve(MARK + owner);
+    if (Files.exists(mark)) {
+      return;
+    }
+    try (DirectoryStream<Path> others = Files.newDirectoryStream(directory, MARK + "*")) {
+      if (others.iterator().hasNext()) {
+        throw new IOException(
+            directory
+                + " is the archive of another swarm, or of the one that this was restored from (expected: a directory of its own)");
+      }
+    }
+    if (hasPieces) {
+      throw new IOException(
+          "%s is not the directory of the earlier pieces (expected: the same mount on all managers; to go on in a new directory, create the empty file %s)"
+              .formatted(directory, mark));
+    }
+    var _ = publicKeys();
+    Files.createFile(mark);
+  }
+
+  private List<String> publicKeys() throws IOException {
+    if (!Files.isReadable(recipients)) {
+      throw new IOException(
+          recipients
+              + " cannot be read (expected: the public keys for the archive, age1..., one on each line)");
+    }
+    return AgeKeys.recipients(recipients);
+  }
+
+  /**
+   * Writes a piece, and verifies what the directory then has under its name. For that it is also
+   * encrypted for a key that is forgotten afterwards.
+   *
+   * @param export returns the next bytes of the export; empty at its end
+   * @param root what the tree over the log has at the piece's last event
+   */
+  public void write(
+      Piece piece, Supplier<Optional<byte[]>> export, Hash root, ExportVerifier.Progress progress)
+      throws IOException {
+    KeyPair own = newKey();
+    List<String> keys =
+        Stream.concat(publicKeys().stream(), Stream.of(own.getPublic().toString())).toList();
+    Path file = directory.resolve(piece.name());
+    try (AtomicFile next = AtomicFile.open(file, AtomicFile.PUBLIC)) {
+      try (FileChannel channel = FileChannel.open(next.temporary(), StandardOpenOption.WRITE);
+          OutputStream out = AgeStreams.encrypting(channel, keys)) {
+        for (Optional<byte[]> bytes = export.get(); bytes.isPresent(); bytes = export.get()) {
+          out.write(bytes.get());
+        }
+      }
+      next.commit();
+    }
+    try {
+      Earlier whole = new Earlier("this manager's tree", new Checkpoint("", piece.last(), root));
+      Archive written =
+          new Archive(directory, List.of(own.getPrivate().toString()), List.of(piece));
+      var _ = written.read(piece, in -> ExportVerifier.verify(in, List.of(), whole, progress));
+    } catch (ForgedException e) {
+      Files.deleteIfExists(file);
+      throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
+    }
+  }
+
+  private static KeyPair newKey() throws IOException {
+    try {
+      return new X25519KeyPairGenerator().generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot create a key: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.skep.audit.archive;
+
+import io.skep.audit.proof.Hash;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A file of the archive: an export of some events, encrypted with age. Its name is {@code
+ * FIRST-LAST-TIME-ROOT.age}, so two histories that have forked never use the same one.
+ *
+ * @param time when its last event was written, rounded up to a second
+ * @param root the first digits of the root of the tree up to that event
+ */
+public record Piece(long first, long last, Instant time, String root) {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern NAME =
+      Pattern.compile("([0-9]{12,18})-([0-9]{12,18})-([0-9]{8}T[0-9]{6}Z)-([0-9a-f]{8})\\.age");
+
+  /** Returns the piece with these events. */
+  public static Piece of(long first, long last, Instant time, Hash root) {
+    Instant second = time.plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
+    return new Piece(first, last, second, HexFormat.of().formatHex(root.bytes(), 0, 4));
+  }
+
+  /** Reads the name of a file; empty if it is no piece. */
+  public static Optional<Piece> named(String name) {
+    Matcher parts = NAME.matcher(name);
+    try {
+      return parts.matches()
+          ? Optional.of(
+                  new Piece(
+                      Long.parseLong(parts.group(1)),
+                      Long.parseLong(parts.group(2)),
+                      TIME.parse(parts.group(3), Instant::from),
+                      parts.group(4)))
+              .filter(
+                  piece ->
+                      piece.first() > 0
+                          && piece.first() <= piece.last()
+                          && piece.name().equals(name))
+          : Optional.empty();
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  public String name() {
+    return String.format(
+        Locale.ROOT, "%012d-%012d-%s-%s.age", first, last, TIME.format(time), root);
+  }
+
+  @Override
+  public String toString() {
+    return "piece " + name() + " (events " + first + " to " + last + ")";
+  }
+}

@@ -1,0 +1,112 @@
+package io.skep.audit.history;
+
+import io.skep.entity.retention.HistoryArchived;
+import io.skep.entity.retention.HistoryEvent;
+import io.skep.entity.retention.StateRecorded;
+import io.skep.journal.EventLog;
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.EventPlace;
+import io.skep.model.Meta;
+import io.skep.model.Recorded;
+import io.skep.state.ArchivedState;
+import io.skep.state.LoggedEvent;
+import io.skep.state.checkpoint.ViewFormat;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the log has recorded when history moved to the archive.
+ *
+ * @param events the parts of the state, and then the event of {@code archived}
+ */
+public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) {
+  /** The bytes of the state in one event, which must fit into a Raft entry. */
+  private static final int PART_BYTES = 192 << 10;
+
+  /** Returns the entity that has the record of the events up to an index. */
+  public static String entity(long index) {
+    return EntityKind.HISTORY.persistenceId(Long.toString(index));
+  }
+
+  /** Reads the record of the events up to an index; throws like {@link #among}. */
+  public static ArchiveRecord in(EventLog log, long index) {
+    return among(log.readEntity(entity(index)), index);
+  }
+
+  /**
+   * Finds the last complete record among the events of its entity.
+   *
+   * @throws JournalUnavailableException if there is none, as when the archive has moved on
+   */
+  public static ArchiveRecord among(List<StoredEvent> events, long index) {
+    for (int last = events.size() - 1; last >= 0; last--) {
+      if (LoggedEvents.of(events.get(last)).recorded().event() instanceof HistoryArchived found
+          && found.parts() <= last) {
+        return new ArchiveRecord(found, events.subList(last - found.parts(), last + 1));
+      }
+    }
+    throw new JournalUnavailableException(
+        JournalUnavailableException.Reason.DATABASE,
+        "the log has no record of the state after event " + index + ", where its archive ends");
+  }
+
+  /** Returns the events that record a state, without the {@link HistoryArchived} that ends them. */
+  public static List<StateRecorded> parts(ArchivedState state) throws IOException {
+    byte[] bytes = ViewFormat.packed(state);
+    List<StateRecorded> parts = new ArrayList<>();
+    for (int at = 0; at < bytes.length; at += PART_BYTES) {
+      byte[] part = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + PART_BYTES));
+      parts.add(new StateRecorded(state.view().index(), Base64.getEncoder().encodeToString(part)));
+    }
+    return parts;
+  }
+
+  /** Returns the content of the events, with which the record can be written again. */
+  public List<HistoryEvent> content() {
+    return events.stream()
+        .map(each -> (HistoryEvent) LoggedEvents.of(each).recorded().event())
+        .toList();
+  }
+
+  /** Puts the state together, which takes time in proportion to the swarm's size. */
+  public ArchivedState state() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (HistoryEvent each : content()) {
+      if (each instanceof StateRecorded recorded) {
+        bytes.writeBytes(Base64.getDecoder().decode(recorded.part()));
+      }
+    }
+    try {
+      return ViewFormat.unpacked(new ByteArrayInputStream(bytes.toByteArray()));
+    } catch (IOException e) {
+      throw new EventUnreadableException(
+          "the state after event " + archived.index() + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the event that stands in for all archived ones. It reads the state when first asked.
+   */
+  public LoggedEvent standIn() {
+    Meta meta = LoggedEvents.of(events.getLast()).recorded().meta();
+    AtomicReference<@Nullable ArchivedState> read = new AtomicReference<>();
+    return new LoggedEvent(
+        archived.index(),
+        entity(archived.index()),
+        new Recorded<>(meta.at(archived.time(), meta.clockOffset()), archived),
+        null,
+        EventPlace.LIVE,
+        () -> Objects.requireNonNull(read.updateAndGet(known -> known == null ? state() : known)));
+  }
+}

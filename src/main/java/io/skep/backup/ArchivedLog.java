@@ -1,0 +1,132 @@
+package io.skep.backup;
+
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
+import io.skep.audit.history.EventTimes;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.audit.proof.ForgedException;
+import io.skep.entity.subscription.Subscription;
+import io.skep.journal.EventListener;
+import io.skep.journal.EventLog;
+import io.skep.journal.EventSerializer;
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.PayloadCodec;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The log as a manager had it at a moment in a piece of the archive, in a temporary directory. */
+public final class ArchivedLog implements EventLog, AutoCloseable {
+  private static final EventSerializer SERIALIZER = new EventSerializer();
+
+  private final TemporaryJournal journal;
+  private final EventLog all;
+  private final long last;
+
+  private ArchivedLog(TemporaryJournal journal, EventLog all, long last) {
+    this.journal = journal;
+    this.all = all;
+    this.last = last;
+  }
+
+  /**
+   * Verifies and reads a piece.
+   *
+   * @param moment the index of an event in it, or a time in the form of RFC 3339
+   * @param work a directory that does not exist, and that the caller deletes afterwards
+   * @throws ForgedException with the name of the piece, if it is missing or damaged
+   */
+  public static ArchivedLog open(Archive archive, Piece piece, String moment, Path work)
+      throws IOException, ForgedException {
+    ExportedSwarm swarm =
+        ExportedSwarm.of(ExportedSwarm.ExportFile.of(archive, piece), new SecureRandom());
+    TemporaryJournal journal = swarm.read(work);
+    EventLog all = journal.target().log(swarm.cipher(), new OwnPayloads());
+    long last =
+        moment.matches("[0-9]{1,18}")
+            ? Long.parseLong(moment)
+            : EventTimes.lastUntil(
+                after -> all.read(after, 1).stream().map(LoggedEvents::of).toList(),
+                piece.last(),
+                Instant.parse(moment));
+    return new ArchivedLog(journal, all, Math.clamp(last, piece.first() - 1, piece.last()));
+  }
+
+  @Override
+  public long lastIndex() {
+    return last;
+  }
+
+  @Override
+  public long archived() {
+    return all.archived();
+  }
+
+  @Override
+  public boolean isShortened(String persistenceId) {
+    return all.isShortened(persistenceId);
+  }
+
+  @Override
+  public List<StoredEvent> read(long afterIndex, int limit) {
+    return all.read(afterIndex, limit).stream().filter(event -> event.index() <= last).toList();
+  }
+
+  @Override
+  public Optional<StoredEvent> get(long index) {
+    return all.get(index).filter(_ -> index <= last);
+  }
+
+  @Override
+  public List<StoredEvent> readEntity(String persistenceId) {
+    return streamEntity(persistenceId).toList();
+  }
+
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId) {
+    return streamEntity(persistenceId, 1, Long.MAX_VALUE);
+  }
+
+  /** The retention's records are about earlier events, so they may be from after the moment. */
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
+    boolean isRecord = EntityKind.of(persistenceId) == EntityKind.HISTORY;
+    return all.streamEntity(persistenceId, from, to)
+        .takeWhile(event -> isRecord || event.index() <= last);
+  }
+
+  @Override
+  public Subscription subscribe(long afterIndex, EventListener listener) {
+    throw new UnsupportedOperationException("an archive gets no new events");
+  }
+
+  @Override
+  public void close() {
+    journal.close();
+  }
+
+  /** Reads Skep's own events without an actor system. */
+  private static final class OwnPayloads implements PayloadCodec {
+    @Override
+    public Encoded encode(Object payload) {
+      throw new UnsupportedOperationException("an archive gets no new events");
+    }
+
+    @Override
+    public Object decode(Encoded encoded) {
+      try {
+        return SERIALIZER.fromBinary(encoded.bytes(), encoded.manifest());
+      } catch (NotSerializableException e) {
+        throw new EventUnreadableException(
+            "the archive has an event of a later release: " + encoded.manifest(), e);
+      }
+    }
+  }
+}

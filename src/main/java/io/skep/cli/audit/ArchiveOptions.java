@@ -1,0 +1,86 @@
+package io.skep.cli.audit;
+
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.AgeKeys;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that can read an archive in place of a swarm. */
+final class ArchiveOptions {
+  @Option(
+      names = "--archive",
+      paramLabel = "DIR",
+      description = "the directory of skep.retention.archive, which is read without a swarm")
+  @Nullable Path directory;
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "with --archive: a file with its secret key")
+  @Nullable Path keyFile;
+
+  /** Returns the archive; empty if none was named. */
+  Optional<Archive> open() {
+    if ((directory == null) != (keyFile == null)) {
+      throw new CommandFailed(
+          "wrong options (expected: --archive DIR together with --key-file FILE)");
+    }
+    if (directory == null || keyFile == null) {
+      return Optional.empty();
+    }
+    List<String> keys;
+    try {
+      keys = AgeKeys.secret(keyFile);
+    } catch (IOException e) {
+      throw new CommandFailed("--key-file: " + reason(e));
+    }
+    try {
+      return Optional.of(Archive.at(directory, keys));
+    } catch (IOException e) {
+      throw new CommandFailed("--archive: " + reason(e));
+    }
+  }
+
+  private static String reason(IOException e) {
+    return e instanceof FileSystemException
+        ? e.getMessage() + " cannot be read"
+        : String.valueOf(e.getMessage());
+  }
+
+  /** Returns the pieces of an archive in order; throws if it has none. */
+  static List<Piece> chain(Archive archive) {
+    List<Piece> chain = archive.chain();
+    if (chain.isEmpty()) {
+      throw new CommandFailed(
+          "--archive: "
+              + archive
+              + " has no pieces (expected: files that a swarm has archived there; see 'skep retention')");
+    }
+    return chain;
+  }
+
+  /** Whether a piece ends before a moment: the index of an event, or a time. */
+  static boolean endsBefore(Piece piece, String moment) {
+    return isIndex(moment)
+        ? piece.last() < Long.parseLong(moment)
+        : piece.time().isBefore(Instant.parse(moment));
+  }
+
+  static boolean isIndex(String moment) {
+    return moment.matches("[0-9]{1,18}");
+  }
+
+  /** Says which events are missing before a piece, given the last one before it; empty if none. */
+  static Optional<String> gap(long last, Piece next) {
+    return Optional.of("no piece has the events " + (last + 1) + " to " + (next.first() - 1))
+        .filter(_ -> last + 1 < next.first());
+  }
+}

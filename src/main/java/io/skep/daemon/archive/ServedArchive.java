@@ -1,0 +1,112 @@
+package io.skep.daemon.archive;
+
+import io.skep.api.http.ApiServer;
+import io.skep.api.http.ListenAddress;
+import io.skep.api.http.RequestFilter;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
+import io.skep.audit.history.ArchiveRecord;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.proof.ForgedException;
+import io.skep.backup.ArchivedLog;
+import io.skep.cli.client.ArchiveServer;
+import io.skep.cli.client.CommandFailed;
+import io.skep.daemon.settings.Settings;
+import io.skep.files.Directories;
+import io.skep.journal.EventLog;
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.raft.StoreFailedException;
+import io.skep.state.LiveView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** Serves one piece at a time, from a temporary directory that it deletes afterwards. */
+public final class ServedArchive implements ArchiveServer {
+  private static final int PAGE = 1_000;
+
+  private final ActorSystem<Void> actors =
+      ActorSystem.create(Behaviors.empty(), "skep", Settings.load(null).all());
+  private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
+  private final Path folder;
+  private @Nullable ArchivedLog log;
+  private @Nullable ApiServer server;
+
+  /** Called by the service loader. */
+  public ServedArchive() throws IOException {
+    folder = Files.createTempDirectory("skep");
+    Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+  }
+
+  @Override
+  public Served serve(Archive archive, Piece piece, String moment) {
+    Path socket = folder.resolve("s");
+    try {
+      stop();
+      Directories.delete(folder.resolve("piece"));
+      ArchivedLog opened = ArchivedLog.open(archive, piece, moment, folder.resolve("piece"));
+      log = opened;
+      EngineProxy engine = EngineProxy.at(new ListenAddress.Unix(folder.resolve("none")));
+      server =
+          ApiServer.start(
+              actors,
+              List.of(new ListenAddress.Unix(socket)),
+              ArchiveApi.of(opened, view(opened), engine, readers),
+              new ArchiveApi.NoEngine(),
+              RequestFilter.NONE);
+      return new Served(socket, opened.lastIndex());
+    } catch (ForgedException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()));
+    } catch (IOException
+        | EventUnreadableException
+        | JournalUnavailableException
+        | StoreFailedException e) {
+      throw new CommandFailed(piece + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  /** Applies the events from the piece's first state on. */
+  private static LiveView view(EventLog log) {
+    LiveView view = new LiveView();
+    EventHistory history = new EventHistory(log);
+    if (log.archived() > 0) {
+      view.feed(List.of(ArchiveRecord.in(log, log.archived()).standIn()));
+    }
+    while (view.current().index() < log.lastIndex()) {
+      view.feed(history.after(view.current().index(), PAGE));
+    }
+    return view;
+  }
+
+  private void stop() {
+    Optional.ofNullable(server).ifPresent(ApiServer::close);
+    Optional.ofNullable(log).ifPresent(ArchivedLog::close);
+    server = null;
+    log = null;
+  }
+
+  private void delete() {
+    try {
+      Directories.delete(folder);
+    } catch (IOException _) {
+      // It stays in a folder that only this user can enter, with a key that is forgotten.
+    }
+  }
+
+  @Override
+  public void close() {
+    stop();
+    readers.shutdownNow();
+    actors.terminate();
+    delete();
+  }
+}

@@ -1,0 +1,330 @@
+package io.skep.daemon;
+
+import static io.skep.daemon.ArchivedSwarms.awaitArchived;
+import static io.skep.daemon.ArchivedSwarms.churn;
+import static io.skep.daemon.ArchivedSwarms.revise;
+import static io.skep.testbed.LocalDaemon.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.audit.archive.Archive;
+import io.skep.audit.archive.Piece;
+import io.skep.cli.Main;
+import io.skep.cli.client.ArchiveServer;
+import io.skep.files.AgeKeys;
+import io.skep.files.Directories;
+import io.skep.leader.LeaderCommands;
+import io.skep.model.SealedBytes;
+import io.skep.model.SecretId;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Old history moves to the archive, in whole daemons. */
+@Tag("integration")
+final class ArchiveTest {
+  @TempDir private Path folder;
+  private ArchivedSwarms swarms;
+
+  @BeforeEach
+  void prepare() throws IOException, GeneralSecurityException {
+    swarms = new ArchivedSwarms(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    swarms.close();
+  }
+
+  private String file(String name) {
+    return folder.resolve(name).toString();
+  }
+
+  @Test
+  void theSwarmGoesOnAndTheArchiveHasTheRest() throws IOException {
+    LocalDaemon manager = swarms.start("manager");
+    manager.init();
+    manager.create("web");
+    manager.create("gone");
+    String task =
+        manager.awaitRunning(2).stream()
+            .filter(each -> each.path("ServiceID").equals(manager.get("/services/web").path("ID")))
+            .findFirst()
+            .orElseThrow()
+            .path("ID")
+            .asText();
+    String early = manager.get("/services/gone").at("/Version/Index").asText();
+    manager.skep("export", "--out", file("monday")).orThrow();
+    manager.skep("api", "DELETE", "/services/gone").orThrow();
+    revise(manager, "web", 130);
+    churn(manager, 350);
+    long first = awaitArchived(manager, 512);
+    churn(manager, 300);
+    long archived = awaitArchived(manager, first + 1);
+    await()
+        .atMost(Duration.ofSeconds(15))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        manager
+                            .skep("log")
+                            .orThrow()
+                            .lines()
+                            .filter(line -> line.contains("service gone")))
+                    .isEmpty());
+
+    assertThat(manager.skep("retention").orThrow())
+        .contains("Events 1 to " + archived + " are in the archive.")
+        .doesNotContain("lost");
+    assertThat(manager.skep("log").orThrow())
+        .containsSubsequence("service web", "events up to " + archived + " are in the archive");
+    assertThat(manager.skep("why", task).orThrow()).contains("web.1", "created web");
+    assertThat(manager.skep("revisions", "web").orThrow()).contains("label revision 130 -> 131");
+    assertThat(manager.skep("rollback", "web", "--revision", "5").err())
+        .contains("revision 5 of service web is in the archive");
+    assertThat(manager.skep("api", "GET", "/services?asOf=" + early).err())
+        .contains("only in the archive");
+    assertThat(
+            manager
+                .skep(
+                    "api",
+                    "GET",
+                    "/events?filters=%7B%22scope%22%3A%5B%22swarm%22%5D%7D&since=1&until="
+                        + Instant.now().getEpochSecond())
+                .orThrow())
+        .contains("passing");
+
+    manager.skep("export", "--out", file("friday")).orThrow();
+    assertThat(
+            LocalDaemon.run(
+                    Main.commandLine(), "verify", file("friday"), "--against", file("monday"))
+                .err())
+        .contains("which is in the archive");
+    assertThat(swarms.offline("verify", file("friday"), "--against", file("monday")).orThrow())
+        .contains(swarms.pieces().size() + " pieces of the archive");
+    List<String> lines = swarms.offline("log").orThrow().lines().toList();
+    assertThat(lines).hasSize((int) archived).anyMatch(line -> line.contains("service gone"));
+    assertThat(swarms.offline("log", "--service", "web", "--commands").orThrow().lines())
+        .hasSize(131);
+    assertThat(atMoment(early, "/services").findValuesAsText("Name"))
+        .containsExactlyInAnyOrder("web", "gone");
+    assertThat(atMoment("" + (first + 1), "/services/web").at("/Spec/Labels/revision").asText())
+        .isEqualTo("131");
+
+    manager.skep("backup", file("backup"), "-R", file("recipients")).orThrow();
+    manager.close();
+    Directories.delete(folder.resolve("manager/swarm/tree"));
+    LocalDaemon again = swarms.start("manager");
+    again.skep("rollback", "web", "--revision", "120").orThrow();
+    assertThat(again.get("/services/web").at("/Spec/Labels/revision").asText()).isEqualTo("120");
+    again.skep("export", "--out", file("saturday")).orThrow();
+    swarms.offline("verify", file("saturday"), "--against", file("friday")).orThrow();
+    again.close();
+
+    swarms.restore("restored", file("backup"), "--at", "" + (archived + 1)).orThrow();
+    LocalDaemon restored = swarms.start("restored");
+    restored.awaitRunning(1);
+    assertThat(restored.skep("revisions", "web").orThrow()).contains("label revision 130 -> 131");
+    await()
+        .atMost(SOON)
+        .until(() -> restored.skep("doctor").out().contains("is the archive of another swarm"));
+    assertThat(swarms.restore("old", file("backup"), "--at", early).err())
+        .contains("is in the archive");
+    assertThat(swarms.restore("exported", "--export", file("friday")).orThrow())
+        .contains("services: 1");
+    assertThat(
+            swarms
+                .restore(
+                    "piece",
+                    "--export",
+                    "" + swarms.archive.resolve(swarms.pieces().getLast().name()))
+                .orThrow())
+        .contains("after event " + archived);
+
+    missingAndDamagedPiecesAreNamed();
+  }
+
+  private JsonNode atMoment(String index, String path) throws IOException {
+    Archive archive = Archive.at(swarms.archive, AgeKeys.secret(swarms.key));
+    Piece piece =
+        archive.chain().stream()
+            .filter(each -> each.last() >= Long.parseLong(index))
+            .findFirst()
+            .orElseThrow();
+    try (ArchiveServer server = ArchiveServer.load()) {
+      String host = "unix://" + server.serve(archive, piece, index).socket();
+      assertThat(
+              LocalDaemon.run(Main.commandLine(), "api", "DELETE", "/services/web", "-H", host)
+                  .err())
+          .contains("an archive can only be read");
+      assertThat(LocalDaemon.run(Main.commandLine(), "why", "web", "-H", host).orThrow())
+          .contains("service web");
+      return LocalDaemon.json(
+          LocalDaemon.run(Main.commandLine(), "api", "GET", path, "-H", host).orThrow());
+    }
+  }
+
+  private void missingAndDamagedPiecesAreNamed() throws IOException {
+    Piece first = swarms.pieces().getFirst();
+    Piece last = swarms.pieces().getLast();
+    byte[] bytes = Files.readAllBytes(swarms.archive.resolve(last.name()));
+    Files.move(swarms.archive.resolve(first.name()), folder.resolve("aside"));
+    assertThat(swarms.offline("verify").err()).contains(first + " is missing");
+    Ran partly = swarms.offline("log");
+    assertThat(partly.exit()).isOne();
+    assertThat(partly.err()).contains("no piece has the events 1 to " + first.last());
+    assertThat(partly.out().lines()).hasSize((int) (last.last() - first.last()));
+    assertThat(swarms.offline("at", "5", "true").err()).contains("no piece has the events 1 to");
+
+    Files.move(folder.resolve("aside"), swarms.archive.resolve(first.name()));
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(swarms.archive.resolve(last.name()), bytes);
+    assertThat(swarms.offline("verify", file("friday")).err())
+        .contains(last + " is damaged")
+        .doesNotContain(first.name());
+    Files.copy(
+        swarms.archive.resolve(first.name()),
+        swarms.archive.resolve(last.name()),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThat(swarms.offline("verify", file("friday")).err())
+        .contains(last + " has the events 1 to " + first.last());
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void nothingLeavesWhileTheArchiveCannotBeUsed() throws IOException {
+    LocalDaemon manager = swarms.start("manager");
+    manager.init();
+    churn(manager, 300);
+    long archived = awaitArchived(manager, 256);
+
+    Files.move(swarms.archive, folder.resolve("unmounted"));
+    Files.createDirectory(swarms.archive);
+    churn(manager, 300);
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                manager
+                    .skep("doctor")
+                    .out()
+                    .contains("is not the directory of the earlier pieces"));
+    assertThat(swarms.archive).isEmptyDirectory();
+    manager.close();
+
+    LocalDaemon unset =
+        swarms.start("manager", "skep.retention.archive = \"\"", "skep.api.key-memory = 1s");
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                unset.skep("doctor").out().contains("this manager has no skep.retention.archive"));
+    assertThat(unset.get("/skep/v1/retention").path("index").asLong()).isEqualTo(archived);
+    unset.close();
+
+    Files.delete(swarms.archive);
+    Files.move(folder.resolve("unmounted"), swarms.archive);
+    LocalDaemon mended = swarms.start("manager");
+    long later = awaitArchived(mended, archived + 1);
+    swarms.offline("verify").orThrow();
+    mended.close();
+
+    LocalDaemon ended =
+        swarms.start("manager", "skep.retention.archive = off", "skep.api.key-memory = 1s");
+    await().atMost(SOON).until(() -> ended.get("/skep/v1/retention").path("removed").asLong() > 0);
+    ended.close();
+    LocalDaemon resumed = swarms.start("manager");
+    churn(resumed, 300);
+    awaitArchived(resumed, later + 1);
+    assertThat(swarms.offline("verify").orThrow()).contains("have no content");
+    assertThat(swarms.offline("log").orThrow()).contains("removed the event's content");
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void managersThatAreNewOrWereAwayGoOnFromTheRecordedState() throws IOException {
+    String often = "skep.raft-journal.checkpoint-bytes = 64 KiB";
+    LocalDaemon first = swarms.start("first", often);
+    String address = first.init();
+    first.create("web");
+    LocalDaemon second = swarms.start("second", often);
+    second.join(first, address, "Manager");
+    LocalDaemon away = swarms.start("away", often);
+    away.join(first, address, "Manager");
+    await().atMost(SOON).until(() -> first.get("/nodes").findValues("Reachability").size() == 3);
+    away.skep("export", "--out", file("monday")).orThrow();
+    away.close();
+
+    String secret =
+        first.post("/secrets/create", "{'Name':'s','Data':'aHVudGVyMg=='}").path("ID").asText();
+    SealedBytes sealed =
+        first
+            .swarm()
+            .view()
+            .current()
+            .shared()
+            .secrets()
+            .get(new SecretId(secret))
+            .value()
+            .sealed();
+    first.skep("api", "DELETE", "/secrets/s").orThrow();
+    revise(first, "web", 120);
+    churn(first, 4_000);
+    long archived = awaitArchived(second, 7_000);
+
+    LocalDaemon back = swarms.start("away", often);
+    LocalDaemon fresh = swarms.start("fresh", often);
+    fresh.join(first, address, "Manager");
+    for (LocalDaemon manager : List.of(back, fresh)) {
+      awaitArchived(manager, archived);
+      assertThat(manager.get("/services")).isEqualTo(first.get("/services"));
+      await()
+          .atMost(SOON)
+          .until(() -> manager.swarm().secrets().payload("secret|" + secret, sealed).isEmpty());
+      manager.skep("export", "--out", file("friday")).orThrow();
+      swarms.offline("verify", file("friday"), "--against", file("monday")).orThrow();
+    }
+
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                first.get("/nodes").findValuesAsText("Reachability").stream()
+                        .filter("reachable"::equals)
+                        .count()
+                    == 4);
+    first.close();
+    LocalDaemon leader =
+        await()
+            .atMost(SOON)
+            .until(
+                () -> Stream.of(second, back, fresh).filter(ArchiveTest::leads).findFirst(),
+                Optional::isPresent)
+            .orElseThrow();
+    revise(leader, "web", 1);
+    churn(leader, 400);
+    awaitArchived(fresh, archived + 1);
+    assertThat(swarms.offline("verify", "--against", file("monday")).orThrow())
+        .contains("pieces of the archive");
+    assertThat(back.get("/services/web").at("/Spec/Labels/revision").asText()).isEqualTo("122");
+  }
+
+  private static boolean leads(LocalDaemon manager) {
+    return ((LeaderCommands) manager.swarm().commands()).hasLeader();
+  }
+}
