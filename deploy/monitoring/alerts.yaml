@@ -44,6 +44,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Writes are slow. Check the disks of the managers and the network between them."
+      - alert: SkepLogFillsDisk
+        expr: skep_log_disk_full_seconds < 14 * 86400
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The log will fill a manager's disk within two weeks. Run skep doctor there."
       - alert: SkepCertificateExpires
         expr: skep_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 1h

@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import io.skep.api.health.MetricsSource;
+import io.skep.api.health.MetricsSource.Managing;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.ManagerSystem;
@@ -49,7 +50,8 @@ final class DaemonMetrics implements MetricsSource {
         system.managers().hasQuorum(),
         system.managers().members(),
         ahead,
-        manager.replay());
+        manager.replay(),
+        manager.outlook());
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.skep.api.health.Metrics;
 import io.skep.api.health.MetricsSource;
+import io.skep.api.health.MetricsSource.Managing;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiServer;
@@ -13,6 +14,9 @@ import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.replay.ReplayCheck;
+import io.skep.audit.retention.RetentionSettings;
+import io.skep.audit.stats.LogGrowth;
+import io.skep.diagnosis.health.DiskOutlook;
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.Managers;
 import java.io.IOException;
@@ -21,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -65,7 +70,16 @@ final class MetricsTest extends ApiBench {
                           managers,
                           Map.of("m2", Duration.ofMillis(-12_500)),
                           new ReplayCheck.Status(
-                              2, 1, 40_000, Duration.ofMillis(1_500), Optional.of("tasks"))))
+                              2, 1, 40_000, Duration.ofMillis(1_500), Optional.of("tasks")),
+                          new DiskOutlook(
+                              new LogGrowth(
+                                  Duration.ofHours(1),
+                                  2,
+                                  600,
+                                  Optional.of(new LogGrowth.Writer("web", 0.75))),
+                              OptionalLong.of(5_000),
+                              60_000,
+                              RetentionSettings.of(ConfigFactory.load().getConfig("skep")))))
           : Optional.empty();
     }
 

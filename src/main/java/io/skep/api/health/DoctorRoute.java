@@ -67,6 +67,7 @@ public record DoctorRoute(
             new Check(
                 each.check(), each.status(), sight.shown(request, each.check(), each.detail())));
       }
+      doctor.growth(node.get(), sight.seesAllServices(request)).ifPresent(checks::add);
       if (sight.seesContainers(request) && Health.OK.equals(parts.get("engine"))) {
         sockets.of(running()).ifPresent(checks::add);
       }

@@ -84,6 +84,11 @@ public final class Metrics {
         "skep_history_removed_events",
         "Events of removed objects that have lost their content",
         it -> it.view().horizon().events());
+    gauge(
+        "skep_history_archived_index",
+        "Index of the last event that is in the archive; 0 if none is",
+        it -> it.view().horizon().archived());
+    growth();
     gauge("skep_services", "Services in the swarm", it -> it.view().services().size());
     gauge("skep_leader", "1 if this manager leads the swarm, else 0", it -> it.leads() ? 1 : 0);
     gauge(
@@ -112,6 +117,36 @@ public final class Metrics {
         .help(help)
         .callback(
             sample -> measured.managing().ifPresent(it -> sample.call(value.applyAsDouble(it))))
+        .register(registry);
+  }
+
+  private void growth() {
+    gauge(
+        "skep_log_size_bytes",
+        "Size of the events on this manager's disk; 0 if they are in Cassandra",
+        it -> it.outlook().stored().orElse(0));
+    gauge(
+        "skep_log_growth_bytes_per_second",
+        "How fast the log has grown in the last hour",
+        it -> it.outlook().growth().bytesPerSecond());
+    gauge(
+        "skep_log_disk_full_seconds",
+        "Time until the log has filled this manager's disk at that rate; +Inf if it never will",
+        it ->
+            it.outlook()
+                .fullIn()
+                .map(left -> (double) left.toSeconds())
+                .orElse(Double.POSITIVE_INFINITY));
+    GaugeWithCallback.builder()
+        .name("skep_log_top_writer_ratio")
+        .help("Share of that growth of the service that writes most, with its tasks")
+        .labelNames("service")
+        .callback(
+            sample ->
+                measured
+                    .managing()
+                    .flatMap(it -> it.outlook().growth().writer())
+                    .ifPresent(most -> sample.call(most.share(), most.service())))
         .register(registry);
   }
 

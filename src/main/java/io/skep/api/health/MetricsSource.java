@@ -1,6 +1,7 @@
 package io.skep.api.health;
 
 import io.skep.audit.replay.ReplayCheck;
+import io.skep.diagnosis.health.DiskOutlook;
 import io.skep.raft.Managers;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -42,7 +43,8 @@ public interface MetricsSource {
       boolean majority,
       List<Managers.Manager> managers,
       Map<String, Duration> ahead,
-      ReplayCheck.Status replay) {
+      ReplayCheck.Status replay,
+      DiskOutlook outlook) {
     /** Copies the list and the map. */
     public Managing {
       managers = List.copyOf(managers);

@@ -16,7 +16,8 @@ record ManagerHistory(
     LastOutput output,
     EventHistory events,
     EventTree tree,
-    LiveBackup backups) {
+    LiveBackup backups,
+    GrowthWatch growth) {
   static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderParts leader) {
     SwarmJournal journal = system.journal();
     LastOutput output =
@@ -41,6 +42,7 @@ record ManagerHistory(
             context.settings().all(),
             system.view(),
             journal,
-            output.store()));
+            output.store()),
+        new GrowthWatch(journal, context));
   }
 }

@@ -19,6 +19,7 @@ import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
+import io.skep.diagnosis.health.DiskOutlook;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.SessionServer;
@@ -202,7 +203,13 @@ public final class SwarmManager implements AutoCloseable {
         replay().difference(),
         system.elections(),
         active.limits(),
-        system.duties());
+        system.duties(),
+        history.growth()::measure);
+  }
+
+  /** How fast the log grew when that was last measured; does not block. */
+  public DiskOutlook outlook() {
+    return history.growth().latest();
   }
 
   /** The results of the comparison of this manager's view with its log. */

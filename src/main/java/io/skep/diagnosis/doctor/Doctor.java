@@ -66,6 +66,16 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
     return checks;
   }
 
+  /**
+   * Checks how fast the log grows, if this node is a manager; blocks.
+   *
+   * @param naming whether the client may learn the name of any service
+   */
+  public Optional<Check> growth(Optional<? extends ExaminedNode> node, boolean naming) {
+    return node.flatMap(ExaminedNode::asManager)
+        .map(manager -> LogChecks.growth(manager.outlook().get(), naming));
+  }
+
   private List<Check> inSwarm(ExaminedNode node) throws InterruptedException {
     List<Check> checks = new ArrayList<>();
     checks.add(HostChecks.ports(node, threads));

@@ -6,6 +6,7 @@ import io.skep.model.limit.Limits;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The state of a manager at one moment.
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param unsigned why it does not sign its log
  * @param replayed how its view differs from a replay of its log
  * @param duties empty unless it is the leader
+ * @param outlook measures how fast its log grows; reads from disk
  */
 public record ExaminedManager(
     SwarmView view,
@@ -23,4 +25,5 @@ public record ExaminedManager(
     Optional<String> replayed,
     Elections elections,
     Limits limits,
-    List<DutyStatus> duties) {}
+    List<DutyStatus> duties,
+    Supplier<DiskOutlook> outlook) {}

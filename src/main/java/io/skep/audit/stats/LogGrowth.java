@@ -1,0 +1,109 @@
+package io.skep.audit.stats;
+
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.EventTimes;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.TaskEvent;
+import io.skep.journal.EventLog;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.OneOff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * How fast the log has grown in the last hour. It is estimated from a sample of the log itself, so
+ * it is known right after a start.
+ *
+ * @param measured the time that the figures are from
+ * @param writer the service whose own events and those of its tasks take the most space
+ */
+public record LogGrowth(
+    Duration measured, double eventsPerSecond, double bytesPerSecond, Optional<Writer> writer) {
+  /** That of a log that does not grow. */
+  public static final LogGrowth NONE = new LogGrowth(Duration.ZERO, 0, 0, Optional.empty());
+
+  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration SHORTEST = Duration.ofMinutes(1);
+  private static final int SAMPLES = 500;
+
+  /** What a manager stores of an event besides its payload, its type and the name of its entity. */
+  private static final int OVERHEAD = 150;
+
+  /**
+   * A service.
+   *
+   * @param share of the growth, from 0 to 1
+   */
+  public record Writer(String service, double share) {}
+
+  /** Reads some hundred events from disk. */
+  public static LogGrowth of(EventLog log, Instant now) {
+    long last = log.lastIndex();
+    EventHistory history = new EventHistory(log);
+    long old = EventTimes.lastUntil(after -> history.after(after, 1), last, now.minus(LONGEST));
+    long from = Math.max(old, log.archived());
+    Optional<StoredEvent> first = log.get(from + 1);
+    if (from >= last || first.isEmpty()) {
+      return NONE;
+    }
+    Duration span = old > log.archived() ? LONGEST : Duration.between(first.get().writtenAt(), now);
+    Duration measured = Collections.min(List.of(LONGEST, Collections.max(List.of(span, SHORTEST))));
+    long count = last - from;
+    int samples = (int) Math.min(count, SAMPLES);
+    Map<String, Long> byService = new HashMap<>();
+    // Even steps could fall in with the period of a loop.
+    RandomGenerator random = new SplittableRandom(last);
+    long bytes = 0;
+    for (int sample = 0; sample < samples; sample++) {
+      long index =
+          from + 1 + random.nextLong(count * sample / samples, count * (sample + 1) / samples);
+      StoredEvent event = log.get(index).orElse(null);
+      if (event != null) {
+        long size = size(event);
+        bytes += size;
+        service(log, event).ifPresent(name -> byService.merge(name, size, Long::sum));
+      }
+    }
+    double all = Math.max(1, bytes);
+    double events = count / (measured.toMillis() / 1e3);
+    return new LogGrowth(
+        measured,
+        events,
+        events * bytes / samples,
+        byService.entrySet().stream()
+            .max(Map.Entry.comparingByValue())
+            .map(most -> new Writer(most.getKey(), most.getValue() / all)));
+  }
+
+  private static long size(StoredEvent event) {
+    return OVERHEAD
+        + (event.isEmptied() ? 0 : event.bytes().length)
+        + event.manifest().length()
+        + event.persistenceId().length();
+  }
+
+  private static Optional<String> service(EventLog log, StoredEvent event) {
+    EntityKind kind = EntityKind.of(event.persistenceId());
+    if (kind != EntityKind.TASK && kind != EntityKind.SERVICE) {
+      return Optional.empty();
+    }
+    return log.streamEntity(event.persistenceId(), 1, 1)
+        .findFirst()
+        .map(
+            first ->
+                switch (LoggedEvents.of(first).recorded().event()) {
+                  case TaskEvent.TaskCreated task -> OneOff.ownerName(task.serviceName());
+                  case ServiceEvent.ServiceCreated service -> service.spec().name();
+                  default -> null;
+                });
+  }
+}
