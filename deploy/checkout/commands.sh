@@ -14,13 +14,14 @@ In this checkout (see CONTRIBUTING.md):
   compare       Run the same stacks on Skep and on Docker Swarm or Compose.
   chaos, chaos-maintenance, chaos-networks
                 Inject faults into a swarm of simulated hosts.
+  soak          Restart tasks for hours, and fail on a leak: 'soak DIRECTORY MINUTES'.
   try-example, try-package, try-tutorial, try-upgrade
                 Try the example stack, the packages, the tutorial or an upgrade.
   try-host      Try the package on an emulated Debian 13 with its own kernel.
-  bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
+  bench, bench-age, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
   bench-many-services, bench-migration, bench-network, bench-port-ranges,
-  bench-proof, bench-revisions, bench-scale, bench-volumes
+  bench-proof, bench-revisions, bench-scale, bench-volumes, bench-waiting
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -29,6 +30,7 @@ USAGE
 program_of() {
   case $1 in
     bench) echo org.openjdk.jmh.Main ;;
+    bench-age) echo io.skep.bench.AgeBench ;;
     bench-cassandra) echo io.skep.multijvm.CassandraBench ;;
     bench-console) echo io.skep.bench.ConsoleBench ;;
     bench-daemon) echo io.skep.bench.DaemonBench ;;
@@ -46,12 +48,14 @@ program_of() {
     bench-revisions) echo io.skep.bench.RevisionsBench ;;
     bench-scale) echo io.skep.bench.ScaleBench ;;
     bench-volumes) echo io.skep.multijvm.VolumeMoveBench ;;
+    bench-waiting) echo io.skep.multijvm.WaitingBench ;;
     chaos) echo io.skep.multijvm.Chaos ;;
     chaos-maintenance) echo io.skep.multijvm.Maintenance ;;
     chaos-networks) echo io.skep.multijvm.NetworkChaos ;;
     compare) echo io.skep.multijvm.stacks.Compare ;;
     fuzz) echo io.skep.fuzz.Fuzz ;;
     simulate) echo io.skep.simulation.Simulate ;;
+    soak) echo io.skep.bench.Soak ;;
     try-example) echo io.skep.multijvm.ExampleStack ;;
     try-host) echo io.skep.multijvm.host.TryHost ;;
     try-tutorial) echo io.skep.multijvm.tutorial.TryTutorial ;;
@@ -201,7 +205,8 @@ run_program() {
       ;;
     *) # in a network namespace of its own
       exec unshare --net sh -c 'ip link set lo up && exec "$@"' bench \
-        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx6g -Xss512k "$@"
+        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx6g -Xss512k \
+        "-Dskep.daemon-flags=$(daemon_flags manager)" "$@"
       ;;
   esac
 }

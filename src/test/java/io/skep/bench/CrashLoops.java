@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.UnaryOperator;
 
 /**
  * The endless history of a swarm whose tasks fail and are replaced, ten events each time. The swarm
@@ -41,12 +42,19 @@ public final class CrashLoops implements Iterator<LoggedEvent> {
   private static final Duration STEP = Duration.ofMillis(3_000);
 
   private final Queue<LoggedEvent> ready = new ArrayDeque<>();
+  private final UnaryOperator<Instant> clock;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long index;
   private long round;
 
   /** Creates a swarm with nodes and services, but without tasks. */
   public CrashLoops() {
+    this(before -> before.plus(STEP));
+  }
+
+  /** The same with the time of each event from a clock, which is told that of the one before. */
+  CrashLoops(UnaryOperator<Instant> clock) {
+    this.clock = clock;
     World world = new World();
     Sealed sealed = new Sealed("x");
     world.swarm(
@@ -134,7 +142,7 @@ public final class CrashLoops implements Iterator<LoggedEvent> {
   }
 
   private void tell(TaskId task, TaskEvent event) {
-    now = now.plus(STEP);
+    now = clock.apply(now);
     Meta meta = new Meta(now, Principal.system("orchestrator"), Cause.event(Math.max(1, index)));
     ready.add(new LoggedEvent(++index, "task|" + task, new Recorded<>(meta, event)));
   }

@@ -5,23 +5,32 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.agent.memory.Program;
 import io.skep.api.http.FakeEngine;
+import io.skep.cli.Main;
 import io.skep.daemon.Daemon;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.files.Directories;
+import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A manager in a process of its own: the real daemon, with the in-memory engine. */
 final class ScaleManager implements AutoCloseable {
@@ -42,6 +51,10 @@ final class ScaleManager implements AutoCloseable {
           "-Dskep.limits.swarm-memory=1TiB",
           "-XX:MaxRAMPercentage=25",
           "-XX:+ExitOnOutOfMemoryError");
+
+  /** An image whose containers fail after a second. */
+  static final String CRASHING = "crash:1";
+
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
 
   private final Process process;
@@ -57,15 +70,31 @@ final class ScaleManager implements AutoCloseable {
 
   /** Starts the manager of the build on this class path. */
   ScaleManager(Path dir, int number, String classPath) throws IOException {
+    this(dir, number, classPath, OPTIONS);
+  }
+
+  /** Starts a manager, or starts it again, as the launcher does and with further options. */
+  static ScaleManager usual(Path dir, int number, List<String> more) throws IOException {
+    List<String> options =
+        new ArrayList<>(List.of(System.getProperty("skep.daemon-flags").strip().split("\\s+")));
+    options.addAll(more);
+    return new ScaleManager(dir, number, System.getProperty("java.class.path"), options);
+  }
+
+  private ScaleManager(Path dir, int number, String classPath, List<String> options)
+      throws IOException {
     this.folder = dir.resolve("m" + number);
     Path socket = Path.of(folder + ".sock");
     // The API asks the engine for its own networks before it creates one.
+    Directories.delete(Path.of(folder + ".engine"));
+    Files.deleteIfExists(Path.of(folder + ".none"));
+    Files.deleteIfExists(socket);
     this.engine = FakeEngine.start(Files.createDirectory(Path.of(folder + ".engine")));
     Files.createSymbolicLink(Path.of(folder + ".none"), Path.of(folder + ".engine/engine.sock"));
     engine.does(
         it -> it.answer(it.request().target().matches(".*/networks(\\?.*)?") ? 200 : 404, "[]"));
     List<String> command = new ArrayList<>(List.of(tool("java")));
-    command.addAll(OPTIONS);
+    command.addAll(options);
     command.addAll(
         List.of(
             "-Dlogback.configurationFile=logback.xml",
@@ -76,21 +105,30 @@ final class ScaleManager implements AutoCloseable {
     this.process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(Path.of(folder + ".log").toFile())
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(folder + ".log").toFile()))
             .start();
     this.api = new UnixHttp(URI.create("unix://" + socket));
     this.host = "127.0.0." + number;
-    await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(socket));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> Files.exists(socket));
   }
 
   /** Runs the daemon in the given directory, until the process that started it ends. */
   public static void main(String[] args) throws IOException {
+    InMemoryEngine containers =
+        new InMemoryEngine(InstantSource.system())
+            .withImage(CRASHING, Program.ends(Duration.ofSeconds(1), 1));
+    var _ =
+        Executors.newSingleThreadScheduledExecutor()
+            .scheduleWithFixedDelay(containers::tick, 0, 100, TimeUnit.MILLISECONDS);
     Daemon.start(
         new DaemonOptions(
             Path.of(args[0]),
             List.of(DaemonOptions.address("socket", "unix://" + args[0] + ".sock")),
             DaemonOptions.address("engine", "unix://" + args[0] + ".none"),
-            new InMemoryEngine(InstantSource.system()),
+            containers,
             Settings.load(null),
             null,
             Optional.empty()));
@@ -144,6 +182,38 @@ final class ScaleManager implements AutoCloseable {
     String info =
         Ran.of(Duration.ofMinutes(1), List.of(tool("jcmd"), pid, "GC.heap_info")).orThrow();
     return Long.parseLong(USED.matcher(info).results().findFirst().orElseThrow().group(1)) >> 10;
+  }
+
+  /**
+   * Counts what the process has in a directory of {@code /proc}, such as {@code task} or {@code
+   * fd}.
+   */
+  long count(String what) {
+    return Objects.requireNonNull(
+            Path.of("/proc", "" + process.pid(), what).toFile().list(), "the manager has ended")
+        .length;
+  }
+
+  /** Runs the {@code skep} command against it, in this process. */
+  Ran skep(String... arguments) {
+    return LocalDaemon.run(
+        Main.commandLine(),
+        Stream.concat(Stream.of(arguments), Stream.of("--host", "unix://" + folder + ".sock"))
+            .toArray(String[]::new));
+  }
+
+  /** Whether it leads the swarm. */
+  boolean leads() throws IOException {
+    return metric("skep_leader") == 1;
+  }
+
+  /** Returns the sum of a metric's series. */
+  double metric(String name) throws IOException {
+    return new String(api.send("GET", "/skep/v1/metrics", ""), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.matches(name + "[ {].*"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
   }
 
   long diskMegabytes() {

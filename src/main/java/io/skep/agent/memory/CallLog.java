@@ -2,7 +2,6 @@ package io.skep.agent.memory;
 
 import io.skep.agent.memory.Call.Operation;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Records the calls that an engine has received, and holds the faults to inject into the next ones.
  */
 final class CallLog {
+  private static final int KEPT = 10_000;
+
   private final Map<Operation, Deque<Fault>> faults = new EnumMap<>(Operation.class);
-  private final List<Call> calls = new ArrayList<>();
+  private final Deque<Call> calls = new ArrayDeque<>();
 
   void failNext(Operation operation, Fault fault) {
     faults.computeIfAbsent(operation, key -> new ArrayDeque<>()).add(fault);
@@ -24,6 +25,9 @@ final class CallLog {
   /** Records a call; returns the fault to inject, or null. */
   @Nullable Fault note(Operation operation, String on) {
     calls.add(new Call(operation, on));
+    if (calls.size() > KEPT) {
+      calls.removeFirst();
+    }
     Deque<Fault> due = faults.get(operation);
     return due == null ? null : due.poll();
   }

@@ -131,7 +131,7 @@ public final class InMemoryEngine implements Engine {
     find(name).ifPresent(container -> container.write(stderr, line));
   }
 
-  /** All calls received so far, in order. */
+  /** The last 10,000 calls, in order. */
   public synchronized List<Call> calls() {
     return log.calls();
   }
