@@ -6,7 +6,6 @@ import io.skep.protocol.SessionActor;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -114,11 +113,11 @@ final class ChannelCalls {
   }
 
   /** Makes a request on a channel of its own, and returns the connection below TLS. Blocks. */
-  Socket takeOver(InetSocketAddress to, String path) throws IOException {
+  KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {
       ask(socket, path);
-      return socket.tcp();
+      return KeyedSocket.of(socket);
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;

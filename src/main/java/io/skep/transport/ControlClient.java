@@ -211,10 +211,15 @@ public final class ControlClient {
    * Returns a connection to the other node that calls the {@link Relay} with this ticket. Blocks.
    */
   Socket relay(Ticket ticket) throws IOException {
+    return takeOver(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
+  }
+
+  /** Calls a route that {@linkplain ControlRequest#handOver hands over} its connection. Blocks. */
+  public KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();
     }
-    return channels.takeOver(address(ticket.relay()), Relay.PATH + ticket.id());
+    return channels.takeOver(to, path);
   }
 
   private <T> CompletionStage<T> either(

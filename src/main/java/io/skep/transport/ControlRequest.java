@@ -5,7 +5,6 @@ import io.skep.ca.Identity;
 import io.skep.protocol.FrameChannel;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -128,14 +127,14 @@ public final class ControlRequest {
   /**
    * Hands over the connection below TLS, after the response. It is closed when the user returns.
    */
-  HttpResponse handOver(Consumer<Socket> user) {
+  public HttpResponse handOver(Consumer<KeyedSocket> user) {
     if (!connection.socket().isChannel()) {
       return ControlJson.refusal(400, "expected a channel");
     }
     connection.continueAs(
         socket -> {
           socket.limitReads(Relay.SILENCE);
-          user.accept(socket.tcp());
+          user.accept(KeyedSocket.of(socket));
         });
     return HttpResponse.create();
   }

@@ -69,7 +69,7 @@ public final class Relay {
             Access.MEMBER,
             request ->
                 CompletableFuture.completedFuture(
-                    request.handOver(socket -> serve(request.parameter("id"), socket))));
+                    request.handOver(keyed -> serve(request.parameter("id"), keyed.socket()))));
   }
 
   /**

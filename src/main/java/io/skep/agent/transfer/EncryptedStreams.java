@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * bytes of length and a message of {@link AesGcm}, whose first byte says whether more follows. A
  * record without data keeps the connection alive.
  */
-final class EncryptedStreams {
+public final class EncryptedStreams {
   private static final int SALT = 16;
   private static final int TEXT = Integer.BYTES + 1;
   private static final int ROOM = AesGcm.LARGEST - 1;
@@ -34,7 +35,7 @@ final class EncryptedStreams {
   private final AtomicLong written = new AtomicLong();
 
   /** Waits for the other end, for as long as the socket's timeout allows. */
-  EncryptedStreams(Socket socket, byte[] key, boolean sends) throws IOException {
+  public EncryptedStreams(Socket socket, byte[] key, boolean sends) throws IOException {
     byte[] own = new byte[SALT];
     new SecureRandom().nextBytes(own);
     byte[] other = new byte[SALT];
@@ -54,11 +55,11 @@ final class EncryptedStreams {
     }
   }
 
-  InputStream in() {
+  public InputStream in() {
     return reader;
   }
 
-  OutputStream out() {
+  public OutputStream out() {
     return writer;
   }
 
@@ -68,7 +69,7 @@ final class EncryptedStreams {
   }
 
   /** Shows the other end that this one lives, unless it is writing anyway. */
-  void keepAlive() throws IOException {
+  public void keepAlive() throws IOException {
     if (writer.lock.tryLock()) {
       try {
         if (!writer.ended) {
@@ -81,13 +82,13 @@ final class EncryptedStreams {
   }
 
   /** Ends the output, and waits for the other end to do so, as it could lose data otherwise. */
-  void finish() throws IOException {
+  public void finish() throws IOException {
     writer.close();
     var _ = reader.transferTo(OutputStream.nullOutputStream());
   }
 
   /** Frees the ciphers; the socket must be closed, so that no other thread waits in here. */
-  void free() {
+  public void free() {
     writer.lock.lock();
     try {
       writer.ended = true;
@@ -98,6 +99,13 @@ final class EncryptedStreams {
     synchronized (reader) {
       reader.cipher.close();
     }
+  }
+
+  /** Buffers grow with use, as most connections to an engine carry a few lines. */
+  private static byte[] atLeast(byte[] buffer, int size) {
+    return buffer.length >= size
+        ? buffer
+        : Arrays.copyOf(buffer, Math.clamp(2L * buffer.length, size, TEXT + ROOM + AesGcm.TAG));
   }
 
   private void put(byte[] bytes, int length) throws BrokenLink {
@@ -122,7 +130,7 @@ final class EncryptedStreams {
 
   private final class Writer extends OutputStream {
     private final ReentrantLock lock = new ReentrantLock();
-    private final byte[] record = new byte[TEXT + ROOM + AesGcm.TAG];
+    private byte[] record = new byte[TEXT + AesGcm.TAG];
     private final AesGcm cipher;
     private int length;
     private boolean ended;
@@ -146,6 +154,7 @@ final class EncryptedStreams {
         }
         for (int done = 0; done < count; ) {
           int part = Math.min(count - done, ROOM - length);
+          record = atLeast(record, TEXT + length + part + AesGcm.TAG);
           System.arraycopy(bytes, offset + done, record, TEXT + length, part);
           length += part;
           done += part;
@@ -191,7 +200,7 @@ final class EncryptedStreams {
   }
 
   private final class Reader extends InputStream {
-    private final byte[] record = new byte[1 + ROOM + AesGcm.TAG];
+    private byte[] record = new byte[Integer.BYTES];
     private final AesGcm cipher;
     private int at;
     private int end;
@@ -230,6 +239,7 @@ final class EncryptedStreams {
         if (data < 0 || data > ROOM) {
           throw damaged();
         }
+        record = atLeast(record, 1 + data + AesGcm.TAG);
         take(record, 1 + data + AesGcm.TAG);
         if (!cipher.open(record, 0, 1 + data)) {
           throw damaged();

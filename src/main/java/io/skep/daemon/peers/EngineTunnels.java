@@ -15,6 +15,9 @@ import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import io.skep.transport.ControlRequest;
 import io.skep.transport.ControlRoutes;
+import io.skep.transport.KeyedSocket;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class EngineTunnels {
   private static final Logger LOG = LoggerFactory.getLogger(EngineTunnels.class);
-  private static final String PATH = "/control/v1/tunnel/";
+  private static final String PATH = "/control/v1/engine/";
+
+  /** The route for nodes and managers of earlier releases. */
+  private static final String WEB_SOCKET = "/control/v1/tunnel/";
+
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /** The route at which the leader is asked. */
@@ -57,7 +64,9 @@ public final class EngineTunnels {
   }
 
   public ControlRoutes routes() {
-    return ControlRoutes.none().with("GET", PATH + "{id}", Access.MEMBER, this::accept);
+    return ControlRoutes.none()
+        .with("GET", PATH + "{id}", Access.MEMBER, this::accept)
+        .with("GET", WEB_SOCKET + "{id}", Access.MEMBER, this::acceptWebSocket);
   }
 
   /**
@@ -105,11 +114,48 @@ public final class EngineTunnels {
 
   /** Calls the manager, and serves the engine to it; for the node. Does not block. */
   public static void call(NodeContext node, Frame.Tunnel wanted) {
+    Thread.ofVirtual()
+        .name("tunnel")
+        .start(
+            () -> {
+              KeyedSocket keyed;
+              try {
+                keyed =
+                    node.client()
+                        .takeOver(ControlClient.address(wanted.manager()), PATH + wanted.id());
+              } catch (IOException | ControlException e) {
+                LOG.debug(
+                    "manager {} may know only WebSockets: {}", wanted.manager(), e.toString());
+                callByWebSocket(node, wanted);
+                return;
+              }
+              serve(node, keyed);
+            });
+  }
+
+  private static void serve(NodeContext node, KeyedSocket keyed) {
+    try (Socket _ = keyed.socket()) {
+      EncryptedDuplex tunnel = new EncryptedDuplex(keyed, false);
+      Thread.ofVirtual()
+          .name("tunnel")
+          .start(
+              () -> {
+                try (tunnel) {
+                  node.api().serveEngine(tunnel);
+                }
+              });
+      tunnel.hold();
+    } catch (IOException e) {
+      LOG.debug("the manager has not begun its tunnel", e);
+    }
+  }
+
+  private static void callByWebSocket(NodeContext node, Frame.Tunnel wanted) {
     CompletableFuture<Duplex> opened = new CompletableFuture<>();
     node.client()
         .webSocket(
             ControlClient.address(wanted.manager()),
-            PATH + wanted.id(),
+            WEB_SOCKET + wanted.id(),
             WebSocketDuplex.flow(false, opened::complete))
         .first()
         .whenComplete(
@@ -128,6 +174,23 @@ public final class EngineTunnels {
   }
 
   private CompletionStage<HttpResponse> accept(ControlRequest request) {
+    CompletableFuture<Duplex> called = asked(request);
+    return CompletableFuture.completedFuture(
+        request.handOver(
+            keyed -> {
+              try {
+                EncryptedDuplex tunnel = new EncryptedDuplex(keyed, true);
+                if (!called.complete(tunnel)) {
+                  tunnel.close();
+                }
+                tunnel.hold();
+              } catch (IOException e) {
+                called.completeExceptionally(e);
+              }
+            }));
+  }
+
+  private CompletableFuture<Duplex> asked(ControlRequest request) {
     CompletableFuture<Duplex> called =
         waiting.remove(
             new Wanted(
@@ -135,6 +198,11 @@ public final class EngineTunnels {
     if (called == null) {
       throw new ControlException(404, "no such tunnel was asked of this node");
     }
+    return called;
+  }
+
+  private CompletionStage<HttpResponse> acceptWebSocket(ControlRequest request) {
+    CompletableFuture<Duplex> called = asked(request);
     return CompletableFuture.completedFuture(
         request.upgrade(
             WebSocketDuplex.flow(

@@ -47,6 +47,7 @@ public final class WallTest {
       GET network-check             | 401      in       in       in       shut     shut     shut     shut     shut
       GET session                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST logs/{id}                | 401      in       in       in       shut     shut     shut     shut     shut
+      GET engine/{id}               | 401      in       in       in       shut     shut     shut     shut     shut
       GET tunnel/{id}               | 401      in       in       in       shut     shut     shut     shut     shut
       GET relay/{id}                | 401      in       in       in       shut     shut     shut     shut     shut
       POST address                  | 401      in       in       in       shut     shut     shut     shut     shut

@@ -1,0 +1,90 @@
+package io.skep.daemon.peers;
+
+import io.skep.agent.transfer.EncryptedStreams;
+import io.skep.api.http.message.Duplex;
+import io.skep.transport.KeyedSocket;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A byte stream between a node and a manager, at the speed of the host's OpenSSL. */
+final class EncryptedDuplex implements Duplex {
+  private static final Logger LOG = LoggerFactory.getLogger(EncryptedDuplex.class);
+  private static final Duration QUIET = Duration.ofSeconds(20);
+  private static final Duration SILENCE = Duration.ofSeconds(90);
+
+  private final Socket socket;
+  private final EncryptedStreams streams;
+  private final boolean isOwner;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /**
+   * Waits for the other end to begin.
+   *
+   * @param isOwner whether this end cuts the connection. The other one first waits until its output
+   *     has been read
+   */
+  EncryptedDuplex(KeyedSocket keyed, boolean isOwner) throws IOException {
+    this.socket = keyed.socket();
+    this.isOwner = isOwner;
+    socket.setSoTimeout((int) SILENCE.toMillis());
+    this.streams = new EncryptedStreams(socket, keyed.key(), isOwner);
+  }
+
+  /** Keeps the connection alive until {@link #close} is called, and then ends it. */
+  void hold() {
+    try (socket) {
+      while (!closed.await(QUIET.toSeconds(), TimeUnit.SECONDS)) {
+        streams.keepAlive();
+      }
+      if (!isOwner) {
+        streams.finish();
+      }
+    } catch (IOException e) {
+      LOG.debug("a tunnel has ended: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      streams.free();
+    }
+  }
+
+  @Override
+  public int read(ByteBuffer into) throws IOException {
+    int read =
+        streams.in().read(into.array(), into.arrayOffset() + into.position(), into.remaining());
+    into.position(into.position() + Math.max(0, read));
+    return read;
+  }
+
+  @Override
+  public void write(ByteBuffer bytes) throws IOException {
+    byte[] all = new byte[bytes.remaining()];
+    bytes.get(all);
+    streams.out().write(all);
+    streams.out().flush();
+    Thread.yield(); // A virtual thread that never has to wait would hold up the sessions.
+  }
+
+  @Override
+  public void shutdownOutput() throws IOException {
+    streams.out().close();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    if (isOwner) {
+      try {
+        socket.close();
+      } catch (IOException e) {
+        LOG.debug("a tunnel was closed already", e);
+      }
+    }
+  }
+}
