@@ -42,6 +42,7 @@ final class UpgradingPageTest {
 
   private static String page(Feature feature) {
     return switch (feature) {
+      case ARCHIVE -> "retention.md";
       case SUBSCRIPTIONS -> "events.md";
       case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "networking.md";
       case RETENTION -> "retention.md";

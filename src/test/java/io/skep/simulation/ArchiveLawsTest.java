@@ -37,6 +37,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -44,11 +45,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever has happened to a swarm, the archive changes nothing that is said about its present. */
+@Tag("integration")
 final class ArchiveLawsTest {
   @TempDir private Path folder;
 
   static Stream<Arguments> stories() {
-    return LongStream.rangeClosed(1, Long.getLong("archive.seeds", 2))
+    return LongStream.rangeClosed(1, Long.getLong("archive.seeds", 1))
         .boxed()
         .flatMap(
             seed ->

@@ -146,8 +146,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a replacement does not wait for its delay",
             "orchestrator/RestartSupervisor",
-            "if (!service.hasCome(task.task().notBefore())) {",
-            "if (!service.hasCome(Instant.EPOCH)) {"),
+            "service.hasCome(RestartBackoff.due(service.view(), task.entry()))",
+            "service.hasCome(Instant.EPOCH)"),
         of(
             "a replacement does not wait for the old task to stop",
             "orchestrator/ServiceContext",

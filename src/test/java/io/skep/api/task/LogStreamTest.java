@@ -217,6 +217,12 @@ final class LogStreamTest {
             request,
             new LogFrames(false, false, false),
             Thread::startVirtualThread)
+        // Lines that wait leave together.
+        .mapConcat(
+            batch ->
+                Stream.of(batch.utf8String().split("(?=of |Error)"))
+                    .map(ByteString::fromString)
+                    .toList())
         .runWith(Sink.queue(), ACTORS.system());
   }
 

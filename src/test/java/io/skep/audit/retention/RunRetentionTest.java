@@ -9,7 +9,7 @@ import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.HistoryReader;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.entity.CommandResult;
-import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.HistoryEvent;
 import io.skep.journal.EventLog;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.raft.LongLog;
@@ -155,7 +155,7 @@ final class RunRetentionTest {
     return new HistoryRetention(journal, view, settings, this::record, () -> now, pace);
   }
 
-  private CompletionStage<CommandResult> record(HistoryRemoved removed, Meta meta) {
+  private CompletionStage<CommandResult> record(HistoryEvent removed, Meta meta) {
     LongLog.append(journal, "history|swarm", new Recorded<>(meta, removed));
     view.reached(journal.log().lastIndex()).toCompletableFuture().join();
     return CompletableFuture.completedFuture(new CommandResult.Done(true));

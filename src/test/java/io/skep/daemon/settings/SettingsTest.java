@@ -161,6 +161,8 @@ final class SettingsTest {
                 "node-login.docker-config",
                 "node-login.registries",
                 "node-login.timeout",
+                "retention.archive",
+                "retention.archive-recipients",
                 "retention.age",
                 "retention.size",
                 "retention.refused-age",

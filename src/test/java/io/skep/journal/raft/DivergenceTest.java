@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.journal.LogStart;
 import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DivergenceTest {
   private static final UUID OPENER = new UUID(1, 1);
   private static final UUID OTHER = new UUID(2, 2);
-  private static final StoreState STORE = new StoreState(5, 40, 100, 5, OPENER);
+  private static final StoreState STORE = new StoreState(5, 40, 100, 5, OPENER, LogStart.NONE);
   private static final Operation WRITE = new Operation.DeleteEvents("task|a", 1);
 
   @ParameterizedTest
