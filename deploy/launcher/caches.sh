@@ -57,16 +57,31 @@ train() {
 # Whether the JVM accepts the file $2 as the cache $1. Without this check, an incomplete cache would
 # be silently ignored at each start.
 is_whole() {
-  if [ "$1" = cli ]; then flags=$(cli_flags); else flags=$(daemon_flags none); fi
+  flags=$(daemon_flags none) classes=$run/skep.jar
+  [ "$1" != cli ] || { flags=$(cli_flags) && short_class_path; }
   # shellcheck disable=SC2086
-  "$java" $flags -XX:AOTMode=on "-XX:AOTCache=$2" -cp "$run/skep.jar" -version \
+  "$java" $flags -XX:AOTMode=on "-XX:AOTCache=$2" -cp "$classes" -version \
     >>"$caches/$1.train.log" 2>&1
 }
 
+# Sets $classes to the class path for which the cache of the CLI is made. Java opens every jar of a
+# class path when it looks for a service, so this one has only those that a client needs.
+short_class_path() {
+  # shellcheck source=/dev/null
+  . "${sources:?}/client-libraries.sh"
+  classes=$caches/cli.jar
+  for library in ${client_libraries:?}; do
+    for file in "$run/lib/$library"-[0-9]*.jar; do classes=$classes:$file; done
+  done
+}
+
 train_cli() {
+  "$java" -cp "$run/skep.jar" io.skep.cli.ClientJar "$caches/cli.jar" "$run/skep.jar" \
+    "$run"/lib/picocli-[0-9]*.jar || return
+  touch -r "$run/skep.jar" "$caches/cli.jar" # a package gives all its files this time
+  short_class_path
   # shellcheck disable=SC2046
-  "$java" $(cli_flags) "-XX:AOTCacheOutput=$1" -cp "$run/skep.jar" \
-    io.skep.cli.Main health --host "unix://$caches/nobody-here.sock" || true
+  "$java" $(cli_flags) "-XX:AOTCacheOutput=$1" -cp "$classes" io.skep.cli.CliTraining || true
 }
 
 # The caches of daemons have linked classes (the JVM's default), which make a failover faster.

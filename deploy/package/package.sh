@@ -123,7 +123,7 @@ add_caches() {
   mkdir "$tree/caches"
   # Machine code in a cache would fit only this machine's processor.
   JAVA_TOOL_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching' patience=600 "$tree/skep" make-caches
-  find "$tree/caches" -type f ! -name '*.aot' -delete
+  find "$tree/caches" -type f ! -name '*.aot' ! -name cli.jar -delete
   settle "$tree"
 }
 

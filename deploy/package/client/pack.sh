@@ -1,16 +1,15 @@
 #!/bin/sh
 # Packs the client alone: pack.sh TARGET FOLDER ARCHIVE [LICENCES]. TARGET has skep.jar and lib, and
-# FOLDER is created for the archive's files. ClientPackageTest finds a library that is missing here.
+# FOLDER is created for the archive's files.
 set -eu
 target=$1 tree=$2 archive=$3 licenses=${4:-}
 here=$(dirname "$0")
+# shellcheck source=/dev/null
+. "$here/../../launcher/client-libraries.sh"
 
 mkdir -p "$tree/lib"
 cp "$here/skep" "$here/../../../LICENSE" "$target/skep.jar" "$tree"
-for library in bcpkix-jdk18on bcprov-jdk18on bcutil-jdk18on config docker-java-transport \
-  docker-java-transport-httpclient5 httpclient5 httpcore5 httpcore5-h2 jackson-annotations \
-  jackson-core jackson-databind jackson-dataformat-yaml jackson-datatype-jsr310 jagged-api \
-  jagged-bech32 jagged-framework jagged-x25519 picocli slf4j-api snakeyaml; do
+for library in ${client_libraries:?}; do
   cp "$target/lib/$library"-[0-9]*.jar "$tree/lib"
 done
 

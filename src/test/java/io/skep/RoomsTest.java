@@ -261,7 +261,7 @@ final class RoomsTest {
     Pattern made =
         Pattern.compile("com\\.fasterxml\\..*Mapper\\.(<init>|builder|rebuild|copy)\\(.*");
     assertThat(using(made, type -> true))
-        .as("use PlainJson or StoredJson, and in the command line ApiClient.JSON")
+        .as("use PlainJson or StoredJson, and in the command line PlainJson.MAPPER")
         .containsOnly(
             "model.json.PlainJson",
             "model.json.StoredJson",

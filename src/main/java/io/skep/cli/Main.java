@@ -44,7 +44,9 @@ import io.skep.cli.whatif.WhatIfCommand;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,49 +64,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Use the docker command to manage services, nodes, networks, secrets and configs."
     },
     versionProvider = OwnVersion.class,
-    subcommands = {
-      UiCommand.class,
-      PsCommand.class,
-      RunCommand.class,
-      LogCommand.class,
-      WhyCommand.class,
-      ExplainCommand.class,
-      PlanCommand.class,
-      AtCommand.class,
-      HistoryCommand.class,
-      TimelineCommand.class,
-      DiffCommand.class,
-      WhatIfCommand.class,
-      UndoCommand.class,
-      DeployCommand.class,
-      DeploymentCommands.class,
-      OutputCommand.class,
-      RetentionCommand.class,
-      RevisionsCommand.class,
-      RollbackCommand.class,
-      ExportCommand.class,
-      VerifyCommand.class,
-      SubscriptionCommand.class,
-      StatsCommand.class,
-      PromoteCommand.class,
-      RebalanceCommand.class,
-      DrainCommand.class,
-      DataCommands.class,
-      VolumeCommands.class,
-      AccessCommand.class,
-      TokenCommand.class,
-      ContextCommand.class,
-      MoveCommand.class,
-      HealthCommand.class,
-      DoctorCommand.class,
-      BackupCommand.class,
-      UpgradeCommand.class,
-      MigrateCommands.class,
-      ImportSwarmCommand.class,
-      NetCommand.class,
-      VersionCommand.class,
-      ApiCommand.class,
-    },
     footer = {
       "",
       "More commands:",
@@ -120,6 +79,51 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
 
   private static final int FAILED = 1;
+
+  /** The subcommands by name, in the order of the help. */
+  private static final List<Map.Entry<String, Class<?>>> COMMANDS =
+      List.of(
+          Map.entry("ui", UiCommand.class),
+          Map.entry("ps", PsCommand.class),
+          Map.entry("run", RunCommand.class),
+          Map.entry("log", LogCommand.class),
+          Map.entry("why", WhyCommand.class),
+          Map.entry("explain", ExplainCommand.class),
+          Map.entry("plan", PlanCommand.class),
+          Map.entry("at", AtCommand.class),
+          Map.entry("history", HistoryCommand.class),
+          Map.entry("timeline", TimelineCommand.class),
+          Map.entry("diff", DiffCommand.class),
+          Map.entry("what-if", WhatIfCommand.class),
+          Map.entry("undo", UndoCommand.class),
+          Map.entry("deploy", DeployCommand.class),
+          Map.entry("deployment", DeploymentCommands.class),
+          Map.entry("output", OutputCommand.class),
+          Map.entry("retention", RetentionCommand.class),
+          Map.entry("revisions", RevisionsCommand.class),
+          Map.entry("rollback", RollbackCommand.class),
+          Map.entry("export", ExportCommand.class),
+          Map.entry("verify", VerifyCommand.class),
+          Map.entry("subscription", SubscriptionCommand.class),
+          Map.entry("stats", StatsCommand.class),
+          Map.entry("promote", PromoteCommand.class),
+          Map.entry("rebalance", RebalanceCommand.class),
+          Map.entry("drain", DrainCommand.class),
+          Map.entry("data", DataCommands.class),
+          Map.entry("volume", VolumeCommands.class),
+          Map.entry("access", AccessCommand.class),
+          Map.entry("token", TokenCommand.class),
+          Map.entry("context", ContextCommand.class),
+          Map.entry("move", MoveCommand.class),
+          Map.entry("health", HealthCommand.class),
+          Map.entry("doctor", DoctorCommand.class),
+          Map.entry("backup", BackupCommand.class),
+          Map.entry("upgrade", UpgradeCommand.class),
+          Map.entry("migrate", MigrateCommands.class),
+          Map.entry("import-swarm", ImportSwarmCommand.class),
+          Map.entry("net", NetCommand.class),
+          Map.entry("version", VersionCommand.class),
+          Map.entry("api", ApiCommand.class));
 
   @Option(
       names = {"-h", "--help"},
@@ -151,11 +155,21 @@ public final class Main {
   public static void main(String[] arguments) {
     // In the command of a run, @file is meant for that command.
     boolean isRun = subcommand(arguments).equals("run");
-    int exit =
-        commandLine()
+    System.exit(
+        commandLineFor(arguments)
             .setExpandAtFiles(!isRun)
-            .execute(isRun ? Arguments.repaired(arguments) : arguments);
-    System.exit(exit);
+            .execute(isRun ? Arguments.repaired(arguments) : arguments));
+  }
+
+  /** Reading the annotations of all commands would take longer than most commands do. */
+  static CommandLine commandLineFor(String... arguments) {
+    String name = subcommand(arguments);
+    boolean isPlain =
+        Stream.of(arguments)
+            .takeWhile(word -> !word.equals(name))
+            .noneMatch(word -> word.matches("-h|--help"));
+    var chosen = COMMANDS.stream().filter(command -> command.getKey().equals(name)).toList();
+    return commandLine(isPlain && !chosen.isEmpty() ? chosen : COMMANDS);
   }
 
   private static String subcommand(String[] arguments) {
@@ -177,11 +191,18 @@ public final class Main {
 
   /** Returns all commands that are clients of the API. */
   public static CommandLine commandLine() {
+    return commandLine(COMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Map.Entry<String, Class<?>>> commands) {
     Main main = new Main();
-    CommandLine skep = new CommandLine(main).setDefaultValueProvider(main::inherited);
+    CommandLine skep = new CommandLine(main);
+    commands.forEach(command -> skep.addSubcommand(command.getKey(), command.getValue()));
     // What follows the moment belongs to another command.
-    Objects.requireNonNull(skep.getSubcommands().get("at")).setStopAtPositional(true);
-    return skep.setUsageHelpLongOptionsMaxWidth(30)
+    Optional.ofNullable(skep.getSubcommands().get("at"))
+        .ifPresent(at -> at.setStopAtPositional(true));
+    return skep.setDefaultValueProvider(main::inherited)
+        .setUsageHelpLongOptionsMaxWidth(30)
         .setExecutionExceptionHandler(Main::failed)
         .setParameterExceptionHandler(Main::misused)
         .setExecutionStrategy(Main::run);

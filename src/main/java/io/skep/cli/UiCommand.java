@@ -6,6 +6,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
 import io.skep.cli.tunnel.SshTunnel;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -76,12 +77,13 @@ final class UiCommand implements Runnable {
 
   private URI link(int remotePort) {
     try (ApiClient api = options.connect()) {
-      JsonNode asked = ApiClient.JSON.createObjectNode().put("port", remotePort);
+      JsonNode asked = PlainJson.MAPPER.createObjectNode().put("port", remotePort);
       return URI.create(api.post("/skep/v1/ui/links", asked).path("url").asText());
     }
   }
 
   private void print(String url) {
-    options.print(spec, ApiClient.JSON.createObjectNode().put("url", url), out -> out.println(url));
+    options.print(
+        spec, PlainJson.MAPPER.createObjectNode().put("url", url), out -> out.println(url));
   }
 }

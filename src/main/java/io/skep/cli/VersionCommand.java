@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.model.Release;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,7 +32,7 @@ final class VersionCommand implements Callable<Integer> {
       JsonNode server = apiClient.get("/version");
       if (apiClientOptions.json) {
         ObjectNode both =
-            ApiClient.JSON.createObjectNode().put("Client", Release.CURRENT.version());
+            PlainJson.MAPPER.createObjectNode().put("Client", Release.CURRENT.version());
         out.println(both.set("Server", server).toPrettyString());
       } else {
         out.println("Server: " + server.path("Version").asText("unknown"));

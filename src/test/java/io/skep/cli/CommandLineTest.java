@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.skep.cli.audit.TimelineCommand;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.DockerConfig;
 import io.skep.cli.client.PastMoment;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -305,7 +305,7 @@ final class CommandLineTest {
     for (String each : List.of("4 command:r", "5 event:1", "6 event:4", "7 event:5", "8 event:6")) {
       String[] words = each.split(" ", 2);
       events.add(
-          ApiClient.JSON.readTree(
+          PlainJson.MAPPER.readTree(
               """
               {"index":%s,"time":"now","cause":"%s x","told":{"subject":"web","what":"new"}}\
               """

@@ -89,7 +89,7 @@ final class ClientPackageTest {
     reached.removeIf(name -> name.matches("(\\[|javax?/).*"));
     assertThat(reached).hasSizeGreaterThan(500);
     assertThat(reached.stream().filter(name -> !ENTRIES.contains(name + ".class")))
-        .as("classes whose library pack.sh lacks")
+        .as("classes whose library client-libraries.sh lacks")
         .isEmpty();
   }
 

@@ -12,6 +12,7 @@ import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import io.skep.files.TextFile;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -332,7 +333,7 @@ public final class AccessCommand {
   /** Sorts the fields, as an approval is for the same body. */
   private static JsonNode post(ApiClientOptions options, String path, Map<String, ?> body) {
     try (ApiClient api = options.connect()) {
-      return api.post(PATH + path, ApiClient.JSON.valueToTree(new TreeMap<>(body)));
+      return api.post(PATH + path, PlainJson.MAPPER.valueToTree(new TreeMap<>(body)));
     }
   }
 

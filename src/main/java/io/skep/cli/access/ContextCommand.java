@@ -3,6 +3,7 @@ package io.skep.cli.access;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ public final class ContextCommand implements Callable<Integer> {
     context("use", NAME);
     options.print(
         spec,
-        ApiClient.JSON.createObjectNode().put("context", NAME).put("host", host.toString()),
+        PlainJson.MAPPER.createObjectNode().put("context", NAME).put("host", host.toString()),
         out ->
             out.append(joined)
                 .println(

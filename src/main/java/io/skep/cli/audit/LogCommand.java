@@ -15,6 +15,7 @@ import io.skep.cli.output.EventLine;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Clock;
@@ -226,7 +227,7 @@ public final class LogCommand implements Callable<Integer> {
   private void print(String id, String data) {
     try {
       PrintWriter out = spec.commandLine().getOut();
-      out.println(apiClientOptions.json ? data : EventLine.of(ApiClient.JSON.readTree(data)));
+      out.println(apiClientOptions.json ? data : EventLine.of(PlainJson.MAPPER.readTree(data)));
       out.flush();
       if (!id.isEmpty()) {
         after = Long.parseLong(id);

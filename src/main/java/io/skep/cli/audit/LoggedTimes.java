@@ -4,6 +4,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,6 @@ final class LoggedTimes {
     if (found.isEmpty()) {
       throw new CommandFailed("event " + index + " not found (expected: an index from 'skep log')");
     }
-    return Instant.parse(ApiClient.JSON.readTree(found.getFirst()).path("time").asText());
+    return Instant.parse(PlainJson.MAPPER.readTree(found.getFirst()).path("time").asText());
   }
 }

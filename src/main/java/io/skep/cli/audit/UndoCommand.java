@@ -13,6 +13,7 @@ import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -117,7 +118,7 @@ public final class UndoCommand implements Callable<Integer> {
           reveal,
           new RolloutOptions.Target(
               plan.at("/steps/0/name").asText(), plan.at("/steps/0/path").asText()),
-          ApiClient.JSON.createObjectNode(),
+          PlainJson.MAPPER.createObjectNode(),
           yes ? RolloutOptions.Consent.GIVEN : RolloutOptions.Consent.NONE);
     }
     if (apiClientOptions.json) {
@@ -174,7 +175,7 @@ public final class UndoCommand implements Callable<Integer> {
       Request.Method method = Request.Method.valueOf(step.path("method").asText());
       try (Response response = apiClient.send(method, step.path("path").asText(), body)) {
         if (step.path("action").asText().equals("create")) {
-          JsonNode made = ApiClient.JSON.readTree(response.getBody());
+          JsonNode made = PlainJson.MAPPER.readTree(response.getBody());
           String id = made.path("ID").asText(made.path("Id").asText());
           renewed.put(step.path("id").asText(), id);
         }

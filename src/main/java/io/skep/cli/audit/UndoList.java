@@ -3,8 +3,8 @@ package io.skep.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.output.Moment;
+import io.skep.model.json.PlainJson;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +17,7 @@ final class UndoList {
 
   private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
   private final Map<String, ObjectNode> lineOfCommand = new HashMap<>();
-  private final ArrayNode lines = ApiClient.JSON.createArrayNode();
+  private final ArrayNode lines = PlainJson.MAPPER.createArrayNode();
 
   /** Creates an empty list that knows the commands for stacks. */
   UndoList(JsonNode commands) {

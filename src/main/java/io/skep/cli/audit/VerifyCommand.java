@@ -10,12 +10,12 @@ import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.SignedNote;
 import io.skep.audit.proof.VerifierKey;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.ProgressLine;
 import io.skep.files.TextFile;
 import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -218,7 +218,7 @@ public final class VerifyCommand implements Callable<Integer> {
     String last = verified.last() == null ? "" : verified.last().toString();
     Checkpoint checkpoint = verified.checkpoint();
     if (json) {
-      ObjectNode all = ApiClient.JSON.createObjectNode();
+      ObjectNode all = PlainJson.MAPPER.createObjectNode();
       all.put("events", checkpoint.size())
           .put("emptied", verified.emptied())
           .put("archived", verified.start().after())

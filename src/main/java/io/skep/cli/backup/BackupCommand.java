@@ -11,6 +11,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AgeKeys;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ public final class BackupCommand implements Callable<Integer> {
       recipients.addAll(read(recipientsFile));
     }
     BackupPlace target = new BackupPlace(place);
-    ObjectNode result = ApiClient.JSON.createObjectNode();
+    ObjectNode result = PlainJson.MAPPER.createObjectNode();
     if (recipients.isEmpty()) {
       KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
       recipients.add(pair.getPublic().toString());
@@ -97,7 +98,7 @@ public final class BackupCommand implements Callable<Integer> {
             api.send(
                 Request.Method.POST,
                 "/skep/v1/backup",
-                ApiClient.JSON.writeValueAsString(Map.of("recipients", recipients)),
+                PlainJson.MAPPER.writeValueAsString(Map.of("recipients", recipients)),
                 allowStale ? Map.of(STALE, "allowed") : Map.of())) {
       boolean stale = response.getHeader(STALE) != null;
       Saved saved = target.save(response.getBody(), kind(stale, result.has("key")), Instant.now());

@@ -5,12 +5,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.tunnel.SshTunnel;
+import io.skep.model.json.PlainJson;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiClient implements AutoCloseable {
 
-  /** The mapper of all commands. */
-  public static final ObjectMapper JSON = new ObjectMapper();
-
   private static final String STALE = "X-Skep-Stale";
   private static final String EARLIER = "X-Skep-Earlier";
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
@@ -53,15 +51,22 @@ public final class ApiClient implements AutoCloseable {
 
   private ApiClient(Endpoint host, Duration silence) {
     this.host = host;
-    SSLContext tls = host.certificates();
     this.client =
-        new ApacheDockerHttpClient.Builder()
-            .dockerHost(host.uri())
-            .sslConfig(tls == null ? null : () -> tls)
-            .maxConnections(host.tunnel().isPresent() ? MOST_SESSIONS : Integer.MAX_VALUE)
-            .connectionTimeout(CONNECT_LIMIT)
-            .responseTimeout(silence)
-            .build();
+        host.socket()
+            .filter(_ -> host.tunnel().isEmpty())
+            .<DockerHttpClient>map(socket -> new UnixSocketClient(socket.toString()))
+            .orElseGet(() -> pooled(host, silence));
+  }
+
+  private static DockerHttpClient pooled(Endpoint host, Duration silence) {
+    SSLContext tls = host.certificates();
+    return new ApacheDockerHttpClient.Builder()
+        .dockerHost(host.uri())
+        .sslConfig(tls == null ? null : () -> tls)
+        .maxConnections(host.tunnel().isPresent() ? MOST_SESSIONS : Integer.MAX_VALUE)
+        .connectionTimeout(CONNECT_LIMIT)
+        .responseTimeout(silence)
+        .build();
   }
 
   /** Creates a client for complete responses. */
@@ -103,7 +108,7 @@ public final class ApiClient implements AutoCloseable {
 
   /** Sends a GET request and returns the JSON of the response. */
   public JsonNode get(String path) {
-    return read(path, JSON::readTree);
+    return read(path, JsonTrees::read);
   }
 
   /**
@@ -115,7 +120,7 @@ public final class ApiClient implements AutoCloseable {
         read(
             path,
             body -> {
-              JsonParser in = JSON.createParser(body);
+              JsonParser in = PlainJson.MAPPER.createParser(body);
               JsonToken token = in.nextToken();
               while (token != null && token != JsonToken.START_ARRAY) {
                 token = in.nextToken();
@@ -133,8 +138,9 @@ public final class ApiClient implements AutoCloseable {
         read(
             path,
             body -> {
-              JsonParser in = JSON.createParser(body);
-              JsonGenerator indented = JSON.createGenerator(out).useDefaultPrettyPrinter();
+              JsonParser in = PlainJson.MAPPER.createParser(body);
+              JsonGenerator indented =
+                  PlainJson.MAPPER.createGenerator(out).useDefaultPrettyPrinter();
               in.nextToken();
               indented.copyCurrentStructure(in);
               indented.flush();
@@ -164,7 +170,7 @@ public final class ApiClient implements AutoCloseable {
   public JsonNode get(String path, String field) {
     try (Response response = execute(Request.builder().method(Request.Method.GET).path(path))) {
       byte[] body = response.getBody().readAllBytes();
-      JsonNode answer = JSON.readTree(body);
+      JsonNode answer = JsonTrees.read(new ByteArrayInputStream(body));
       if (answer.has(field)) {
         return answer;
       }
@@ -203,7 +209,7 @@ public final class ApiClient implements AutoCloseable {
    */
   public JsonNode call(Request.Method method, String path, String body) {
     try (Response response = send(method, path, body)) {
-      return JSON.readTree(response.getBody());
+      return JsonTrees.read(response.getBody());
     } catch (IOException e) {
       throw lost(e);
     }
@@ -299,7 +305,7 @@ public final class ApiClient implements AutoCloseable {
   static String reason(int status, byte[] body) {
     String text = new String(body, StandardCharsets.UTF_8).strip();
     try {
-      JsonNode message = JSON.readTree(text).path("message");
+      JsonNode message = PlainJson.MAPPER.readTree(text).path("message");
       return message.isTextual()
           ? message.asText().replaceFirst("^rpc error: code = \\w+ desc = ", "")
           : status + ": " + text;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.files.TextFile;
 import io.skep.model.Sha256;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +104,8 @@ public record DockerConfig(Path folder) {
 
   private static ObjectNode parse(Path file, String text) throws IOException {
     try {
-      JsonNode read = ApiClient.JSON.readTree(text);
-      return read instanceof ObjectNode object ? object : ApiClient.JSON.createObjectNode();
+      JsonNode read = PlainJson.MAPPER.readTree(text);
+      return read instanceof ObjectNode object ? object : PlainJson.MAPPER.createObjectNode();
     } catch (JsonProcessingException e) {
       throw new IOException(file + " is not JSON: " + e.getOriginalMessage(), e);
     }

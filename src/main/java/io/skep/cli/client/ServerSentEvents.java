@@ -2,6 +2,7 @@ package io.skep.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.json.PlainJson;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +52,7 @@ public final class ServerSentEvents {
   /** Returns the JSON in the data of an event. */
   public static JsonNode json(String data) {
     try {
-      return ApiClient.JSON.readTree(data);
+      return PlainJson.MAPPER.readTree(data);
     } catch (JsonProcessingException e) {
       throw new CommandFailed("not an event: " + data);
     }

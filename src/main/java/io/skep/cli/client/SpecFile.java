@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.files.TextFile;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.validation.UnknownKey;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,7 +55,7 @@ public final class SpecFile {
   private static JsonNode parse(Path file) {
     try {
       String text = TextFile.read(file);
-      return ApiClient.JSON
+      return PlainJson.MAPPER
           .reader()
           .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)

@@ -2,7 +2,7 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     List<String> names = EnvText.names(String.join("\n", sources.envFiles().values()));
     Map<String, String> variables = new HashMap<>();
     if (!names.isEmpty()) {
-      ObjectNode probe = ApiClient.JSON.createObjectNode();
+      ObjectNode probe = PlainJson.MAPPER.createObjectNode();
       names.forEach(
           probe.withObject("/services/probe").put("image", "none").putArray("environment")::add);
       config(
@@ -128,7 +128,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     }
     output.messages().stream().filter(IRRELEVANT.asPredicate().negate()).forEach(warn);
     return output.text().startsWith("{")
-        ? ApiClient.JSON.readValue(output.text(), ObjectNode.class)
+        ? PlainJson.MAPPER.readValue(output.text(), ObjectNode.class)
         : new YamlTree(output.text()).mapping();
   }
 

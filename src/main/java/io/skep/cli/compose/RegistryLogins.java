@@ -2,8 +2,8 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
 import io.skep.files.TextFile;
+import io.skep.model.json.PlainJson;
 import io.skep.protocol.login.DockerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ public final class RegistryLogins {
     Map<String, List<String>> images =
         names.collect(
             Collectors.groupingBy(DockerConfig::server, TreeMap::new, Collectors.toList()));
-    ObjectNode headers = ApiClient.JSON.createObjectNode();
+    ObjectNode headers = PlainJson.MAPPER.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
       String server = registry.getKey();
       Optional<String> written = ofEnvironment.written(server);

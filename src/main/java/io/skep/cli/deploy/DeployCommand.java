@@ -10,6 +10,7 @@ import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.RolloutOptions.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
 import java.util.Set;
@@ -99,7 +100,7 @@ public final class DeployCommand implements Callable<Integer> {
     } catch (CommandFailed failure) {
       api.print(
           spec,
-          ApiClient.JSON
+          PlainJson.MAPPER
               .createObjectNode()
               .put("stack", stack)
               .put("state", "refused")
@@ -126,7 +127,7 @@ public final class DeployCommand implements Callable<Integer> {
     } catch (CommandFailed failure) {
       // One who may read no service can deploy only a new stack.
       if (failure.status() == 403) {
-        return ApiClient.JSON.createArrayNode();
+        return PlainJson.MAPPER.createArrayNode();
       }
       throw failure;
     }

@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class DeploymentCommands {
               client,
               client.post(
                   path(which) + "/cancel",
-                  ApiClient.JSON
+                  PlainJson.MAPPER
                       .createObjectNode()
                       .put("message", message)
                       .put("rollback", !stays)));

@@ -9,6 +9,7 @@ import io.skep.cli.output.TaskLines;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.display.Sizes;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +66,7 @@ final class DeploymentWatch {
     } catch (CommandFailed lost) {
       out.println("The deployment goes on, but cannot be followed: " + lost.getMessage());
       out.println("On any manager: skep deployment watch " + id);
-      return ApiClient.JSON.createObjectNode().put("id", id).put("state", "unknown");
+      return PlainJson.MAPPER.createObjectNode().put("id", id).put("state", "unknown");
     }
   }
 

@@ -10,6 +10,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +69,7 @@ final class ImageDigests {
             "/distribution/" + image + "/json",
             "",
             auth.isEmpty() ? Map.of() : Map.of("X-Registry-Auth", auth))) {
-      return ApiClient.JSON.readTree(response.getBody());
+      return PlainJson.MAPPER.readTree(response.getBody());
     } catch (CommandFailed failure) {
       String words = PlainText.shortened(String.valueOf(failure.getMessage()), LONGEST_REFUSAL);
       return failure.status() == 0 || words.startsWith("authorization denied")

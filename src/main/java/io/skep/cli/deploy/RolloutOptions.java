@@ -8,6 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Terminal;
 import io.skep.model.input.DurationText;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -88,7 +89,7 @@ public final class RolloutOptions {
         .put("allowPending", allowPending)
         .put("rollback", !stays);
     PrintWriter out = text(command, api);
-    ObjectNode result = ApiClient.JSON.createObjectNode().put("stack", target.stack());
+    ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
     long end =
         System.nanoTime()
             + DurationText.parse(timeout)

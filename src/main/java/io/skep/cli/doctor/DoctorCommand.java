@@ -6,6 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
+import io.skep.model.json.PlainJson;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   private static ObjectNode examine(ApiClient api) {
-    ObjectNode report = ApiClient.JSON.createObjectNode();
+    ObjectNode report = PlainJson.MAPPER.createObjectNode();
     try {
       report.setAll((ObjectNode) api.get("/skep/v1/doctor"));
     } catch (CommandFailed e) {

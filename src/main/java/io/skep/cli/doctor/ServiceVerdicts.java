@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,7 @@ record ServiceVerdicts(ArrayNode services) {
                 .filter(row -> row.path("kind").asText().equals("service"))
             : names.stream()
                 .map(name -> api.get("/skep/v1/services/" + UrlText.encode(name) + "/health"));
-    ArrayNode services = ApiClient.JSON.createArrayNode();
+    ArrayNode services = PlainJson.MAPPER.createArrayNode();
     found
         .sorted(
             Comparator.comparingInt((JsonNode each) -> each.at("/health/rank").asInt())

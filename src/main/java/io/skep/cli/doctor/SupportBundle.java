@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ final class SupportBundle {
   }
 
   private static String select(JsonNode objects, List<String> fields) {
-    ArrayNode all = ApiClient.JSON.createArrayNode();
+    ArrayNode all = PlainJson.MAPPER.createArrayNode();
     for (JsonNode object : objects) {
       ObjectNode copy = all.addObject();
       fields.forEach(field -> copy.set(field, object.at("/" + field)));
@@ -101,7 +102,8 @@ final class SupportBundle {
       zip.write(content.get().getBytes(StandardCharsets.UTF_8));
     } catch (CommandFailed e) {
       zip.write(
-          ApiClient.JSON.writeValueAsBytes(Map.of("unavailable", String.valueOf(e.getMessage()))));
+          PlainJson.MAPPER.writeValueAsBytes(
+              Map.of("unavailable", String.valueOf(e.getMessage()))));
     }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ record HostPrograms(ApiClient engine) {
   }
 
   static ArrayNode mounts() {
-    ArrayNode mounts = ApiClient.JSON.createArrayNode();
+    ArrayNode mounts = PlainJson.MAPPER.createArrayNode();
     Stream.of("/bin", "/lib", "/lib64", "/usr")
         .filter(path -> Files.exists(Path.of(path)))
         .forEach(

@@ -1,11 +1,11 @@
 package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.migration.Inventory;
 import io.skep.migration.ReturnPlan;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ final class MigrateBackCommand implements Callable<Integer> {
 
   private void back(MovingHost host) throws IOException {
     Optional<HostRecord> found = host.folder().read();
-    ObjectNode result = ApiClient.JSON.createObjectNode().put("state", "returned");
+    ObjectNode result = PlainJson.MAPPER.createObjectNode().put("state", "returned");
     if (found.isEmpty() && !host.docker().isInSwarm()) {
       throw new CommandFailed(
           "there is no way back on this host: it has not moved, or the migration is finished");
@@ -75,7 +75,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     }
     result.set(
         "incomplete",
-        ApiClient.JSON.valueToTree(plan.map(ReturnPlan::incomplete).orElseGet(TreeMap::new)));
+        PlainJson.MAPPER.valueToTree(plan.map(ReturnPlan::incomplete).orElseGet(TreeMap::new)));
     Optional<SavedSwarm> rest =
         plan.map(ReturnPlan::postponed)
             .filter(names -> !names.isEmpty())

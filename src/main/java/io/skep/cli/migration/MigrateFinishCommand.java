@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.migration.Inventory;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.StartAfter;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
     host.docker().directory().dropLinks();
-    JsonNode answer = skep.post("/skep/v1/migration/finish", ApiClient.JSON.createObjectNode());
+    JsonNode answer = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
     host.folder().delete();
     List<String> unfinished = new ArrayList<>();
     answer

@@ -2,9 +2,9 @@ package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.ca.JoinToken;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
           .say("warning: the token has made this worker a manager; see 'docker node demote'");
     }
     host.settleIn(host.folder().write(record.at(Stage.MOVED)));
-    options.api.print(spec, ApiClient.JSON.createObjectNode().put("state", "moved"), _ -> {});
+    options.api.print(spec, PlainJson.MAPPER.createObjectNode().put("state", "moved"), _ -> {});
   }
 
   /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */

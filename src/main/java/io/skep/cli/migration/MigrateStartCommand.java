@@ -11,6 +11,7 @@ import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataHosts;
 import java.io.IOException;
 import java.time.Duration;
@@ -229,7 +230,7 @@ final class MigrateStartCommand implements Callable<Integer> {
                         + "; name it with the label "
                         + DataHosts.LABEL));
     ObjectNode result =
-        ApiClient.JSON.createObjectNode().put("state", lacking.isEmpty() ? "moved" : "waiting");
+        PlainJson.MAPPER.createObjectNode().put("state", lacking.isEmpty() ? "moved" : "waiting");
     options.api.print(spec, result.set("steps", steps), _ -> {});
     if (lacking.isPresent()) {
       throw new CommandFailed(
@@ -244,7 +245,7 @@ final class MigrateStartCommand implements Callable<Integer> {
   }
 
   private static void requireDone(ArrayNode steps, Progress progress) {
-    ArrayNode failed = ApiClient.JSON.createArrayNode();
+    ArrayNode failed = PlainJson.MAPPER.createArrayNode();
     for (JsonNode step : steps) {
       if (step.path("action").asText().equals("failed")) {
         failed.add(step);

@@ -1,9 +1,9 @@
 package io.skep.cli.migration;
 
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -72,14 +72,14 @@ record MigrationFolder(Path data) {
 
   private Optional<HostRecord> stored() throws IOException {
     return Files.exists(recordFile())
-        ? Optional.of(ApiClient.JSON.readValue(recordFile().toFile(), HostRecord.class))
+        ? Optional.of(PlainJson.MAPPER.readValue(recordFile().toFile(), HostRecord.class))
         : Optional.empty();
   }
 
   /** Stores the record, and returns it. */
   HostRecord write(HostRecord host) throws IOException {
     create(folder());
-    AtomicFile.replace(recordFile(), ApiClient.JSON.writeValueAsBytes(host), AtomicFile.PRIVATE);
+    AtomicFile.replace(recordFile(), PlainJson.MAPPER.writeValueAsBytes(host), AtomicFile.PRIVATE);
     return host;
   }
 

@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import io.skep.model.socket.LoneEngine;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -180,6 +181,6 @@ record PlainContainers(ApiClient api) {
   }
 
   private static ObjectNode request(Attachment attachment) {
-    return ApiClient.JSON.createObjectNode().put("Container", attachment.container());
+    return PlainJson.MAPPER.createObjectNode().put("Container", attachment.container());
   }
 }

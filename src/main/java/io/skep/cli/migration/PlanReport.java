@@ -3,11 +3,11 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
 import io.skep.migration.Inventory;
 import io.skep.migration.MigrationPlan;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 
 /** The plan of a migration as JSON, with what only this host can tell, and as text. */
@@ -15,7 +15,7 @@ record PlanReport(ObjectNode json) {
 
   static PlanReport of(SavedSwarm saved, MovingHost host) {
     MigrationPlan plan = saved.plan();
-    ObjectNode json = ApiClient.JSON.createObjectNode().put("swarm", saved.id());
+    ObjectNode json = PlainJson.MAPPER.createObjectNode().put("swarm", saved.id());
     ArrayNode hosts = json.putArray("hosts");
     for (Inventory.Node node : saved.inventory().nodes()) {
       if (!node.down() || !saved.inventory().hasHost(node.hostname())) {

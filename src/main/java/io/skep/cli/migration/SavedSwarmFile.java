@@ -9,10 +9,10 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AgeKeys;
 import io.skep.files.AtomicFile;
+import io.skep.model.json.PlainJson;
 import io.skep.model.json.SpecJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +53,7 @@ record SavedSwarmFile(Path file, Path key) {
       InputStream plain =
           Channels.newInputStream(
               new StandardDecryptingChannelFactory().newDecryptingChannel(channel, readers));
-      JsonNode json = ApiClient.JSON.readTree(plain.readAllBytes());
+      JsonNode json = PlainJson.MAPPER.readTree(plain.readAllBytes());
       if (json.path(VERSION_FIELD).asInt() != VERSION) {
         throw new CommandFailed(
             "%s has version %d (expected: %d; use the release that wrote it)"
@@ -86,7 +86,7 @@ record SavedSwarmFile(Path file, Path key) {
                           List.of(
                               X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(
                                   recipient))))) {
-        plain.write(ApiClient.JSON.writeValueAsBytes(json));
+        plain.write(PlainJson.MAPPER.writeValueAsBytes(json));
       }
       next.commit();
     } catch (IOException | GeneralSecurityException e) {

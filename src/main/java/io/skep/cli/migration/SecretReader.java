@@ -8,6 +8,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -93,7 +94,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
   }
 
   private String start(List<String> names, Map<String, String> ids) {
-    ObjectNode spec = ApiClient.JSON.createObjectNode().put("Name", SERVICE);
+    ObjectNode spec = PlainJson.MAPPER.createObjectNode().put("Name", SERVICE);
     spec.withObject("/Labels").put(HostPrograms.LABEL, "1");
     ObjectNode task = spec.withObject("/TaskTemplate");
     task.withObject("/RestartPolicy").put("Condition", "none");
@@ -127,7 +128,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
                   ? List.of()
                   : List.of("the service that reads the secrets");
             });
-    JsonNode status = seen.isEmpty() ? ApiClient.JSON.missingNode() : seen.getFirst();
+    JsonNode status = seen.isEmpty() ? PlainJson.MAPPER.missingNode() : seen.getFirst();
     if (!status.path("State").asText().equals("running")) {
       throw new CommandFailed(
           "the service that reads the secrets does not run (%s); give --secrets DIR instead"
@@ -137,7 +138,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
   }
 
   private byte[] cat(String container, String name, @Nullable String id) {
-    ObjectNode request = ApiClient.JSON.createObjectNode().put("AttachStdout", true);
+    ObjectNode request = PlainJson.MAPPER.createObjectNode().put("AttachStdout", true);
     request.putArray("Cmd").add("cat").add("/run/secrets/" + id);
     String exec =
         "/exec/" + engine.post("/containers/" + container + "/exec", request).path("Id").asText();

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.ca.Identity;
 import io.skep.ca.Pem;
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ record SwarmDirectory(Path root, Path kept) {
   }
 
   private JsonNode json(String file) throws IOException {
-    return ApiClient.JSON.readTree(saved().resolve(file).toFile());
+    return PlainJson.MAPPER.readTree(saved().resolve(file).toFile());
   }
 
   /** Links the engine's files. Earlier links stay if the engine is already deleting them. */

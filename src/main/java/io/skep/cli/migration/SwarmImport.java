@@ -18,6 +18,7 @@ import io.skep.migration.ImportStep.LabelNode;
 import io.skep.migration.Inventory;
 import io.skep.model.UrlText;
 import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.json.PlainJson;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
@@ -52,7 +53,7 @@ record SwarmImport(
   ArrayNode run(Predicate<ImportStep> chosen) {
     ImportPlan plan =
         new ImportPlan(source, SwarmReader.target(target, source), secrets.keySet(), scope);
-    ArrayNode rows = ApiClient.JSON.createArrayNode();
+    ArrayNode rows = PlainJson.MAPPER.createArrayNode();
     for (ImportStep step : plan.steps(find(plan.questions()))) {
       ObjectNode row = addRow(rows, step);
       try {
@@ -74,7 +75,7 @@ record SwarmImport(
         .put(
             "note",
             step.work() instanceof LabelNode node
-                ? ApiClient.JSON.valueToTree(node.labels()).toString()
+                ? PlainJson.MAPPER.valueToTree(node.labels()).toString()
                 : step.note());
   }
 
@@ -87,7 +88,8 @@ record SwarmImport(
       List<String> asked = sources.stream().limit(InventoryQuery.MOST).toList();
       return SwarmReader.read(
           target.post(
-              "/skep/v1/migration/find-data", ApiClient.JSON.valueToTree(Map.of("sources", asked))),
+              "/skep/v1/migration/find-data",
+              PlainJson.MAPPER.valueToTree(Map.of("sources", asked))),
           FoundData.class);
     } catch (CommandFailed e) {
       return FoundData.NOTHING;

@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.SavedSwarm.SecretValue;
 import io.skep.migration.Inventory;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class SwarmSurvey {
             .filter(JsonNode::isObject)
             .orElseGet(
                 () ->
-                    ApiClient.JSON.valueToTree(
+                    PlainJson.MAPPER.valueToTree(
                         SwarmIdentity.create(id, Instant.now(), new SecureRandom()))));
   }
 

@@ -8,6 +8,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.migration.Inventory;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -105,7 +106,7 @@ record WaitingHosts(ApiClient engine) {
     if (!networks().contains(name)) {
       engine.post(
           "/networks/create",
-          ApiClient.JSON
+          PlainJson.MAPPER
               .createObjectNode()
               .put("Name", name)
               .put("Driver", "overlay")
@@ -163,7 +164,7 @@ record WaitingHosts(ApiClient engine) {
 
   private String container(String network) {
     ObjectNode request =
-        ApiClient.JSON
+        PlainJson.MAPPER
             .createObjectNode()
             .put("Image", new HostPrograms(engine).image())
             .put("StopSignal", "KILL");

@@ -8,6 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
 import io.skep.model.display.Sizes;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -86,7 +87,7 @@ public final class DataCommands {
           return 0;
         }
         ObjectNode body =
-            ApiClient.JSON
+            PlainJson.MAPPER
                 .createObjectNode()
                 .put("slot", slot)
                 .put("to", plan.at("/parts/0/to/id").asText());
@@ -179,7 +180,7 @@ public final class DataCommands {
         String id = found.path("id").asText();
         api.post(
             "/skep/v1/nodes/" + found.at("/from/id").asText() + "/moves/" + id + "/cancel",
-            ApiClient.JSON.createObjectNode());
+            PlainJson.MAPPER.createObjectNode());
         options.print(spec, course.get(id), out -> out.println("Move " + id + " is cancelled."));
         return 0;
       }

@@ -10,6 +10,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -116,7 +117,7 @@ public final class RunCommand implements Callable<Integer> {
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private final OutputStream err = new FileOutputStream(FileDescriptor.err);
-  private JsonNode created = ApiClient.JSON.createObjectNode();
+  private JsonNode created = PlainJson.MAPPER.createObjectNode();
 
   @Override
   public Integer call() {
@@ -162,7 +163,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private ObjectNode body() {
-    ObjectNode body = ApiClient.JSON.createObjectNode();
+    ObjectNode body = PlainJson.MAPPER.createObjectNode();
     command.forEach(body.putArray("Cmd")::add);
     variables.stream()
         .filter(each -> each.contains("=") || System.getenv(each) != null)
@@ -203,7 +204,7 @@ public final class RunCommand implements Callable<Integer> {
         if (line == null) {
           throw new CommandFailed(lost);
         }
-        handle(ApiClient.JSON.readTree(line), steps);
+        handle(PlainJson.MAPPER.readTree(line), steps);
       }
     } catch (IOException e) {
       throw new CommandFailed(lost);

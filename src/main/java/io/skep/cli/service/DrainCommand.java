@@ -9,6 +9,7 @@ import io.skep.cli.client.Polling;
 import io.skep.cli.move.MoveCourse;
 import io.skep.cli.move.MoveOptions;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import java.io.PrintWriter;
@@ -81,7 +82,7 @@ public final class DrainCommand implements Callable<Integer> {
         text.plan(plan);
         begin(api, id, plan);
       }
-      ObjectNode extras = ApiClient.JSON.createObjectNode().set("plan", plan);
+      ObjectNode extras = PlainJson.MAPPER.createObjectNode().set("plan", plan);
       Optional.ofNullable(move).ifPresent(it -> extras.set("move", it));
       JsonNode progress = progress(api, id);
       if (move != null && (detach || !move.path("problem").asText().isEmpty())) {
@@ -127,7 +128,7 @@ public final class DrainCommand implements Callable<Integer> {
       }
       text.planAfter(drain, plan);
       ObjectNode body =
-          ApiClient.JSON.createObjectNode().put("drain", true).put("leaveData", leaveData);
+          PlainJson.MAPPER.createObjectNode().put("drain", true).put("leaveData", leaveData);
       Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
       move = course.start(plan, body, how);
     }

@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -60,12 +61,15 @@ public final class MoveCommand implements Callable<Integer> {
           "Missing required parameter: 'ADDRESS', or --manager or --data-path-addr");
     }
     ObjectNode body =
-        ApiClient.JSON.createObjectNode().put("address", address).put("dataPathAddress", dataPath);
+        PlainJson.MAPPER
+            .createObjectNode()
+            .put("address", address)
+            .put("dataPathAddress", dataPath);
     managers.forEach(body.putArray("managers")::add);
     String ask = body.toString();
     try (ApiClient apiClient = apiClientOptions.connect();
         Response moved = apiClient.send(Request.Method.POST, "/skep/v1/address", ask)) {
-      JsonNode answer = ApiClient.JSON.readTree(moved.getBody());
+      JsonNode answer = PlainJson.MAPPER.readTree(moved.getBody());
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           apiClientOptions.json

@@ -11,6 +11,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.SpecFile;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -205,7 +206,7 @@ public final class PlanCommand {
     PrintWriter out = spec.commandLine().getOut();
     String text = body == null ? "" : body.toString();
     try (Response response = apiClient.send(Request.Method.POST, path, text)) {
-      JsonNode plan = ApiClient.JSON.readTree(response.getBody());
+      JsonNode plan = PlainJson.MAPPER.readTree(response.getBody());
       if (apiClientOptions.json) {
         out.println(plan.toPrettyString());
       } else {

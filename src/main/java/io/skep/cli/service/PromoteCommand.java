@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +52,7 @@ public final class PromoteCommand implements Runnable {
       JsonNode result =
           api.post(
               "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision),
-              ApiClient.JSON.createObjectNode());
+              PlainJson.MAPPER.createObjectNode());
       options.print(
           spec,
           result,

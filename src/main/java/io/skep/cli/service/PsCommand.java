@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.Table;
+import io.skep.model.json.PlainJson;
 import java.util.Comparator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,7 @@ public final class PsCommand implements Runnable {
   public void run() {
     try (ApiClient api = options.connect()) {
       JsonNode rows = api.get("/skep/v1/overview").path("rows");
-      ArrayNode shown = ApiClient.JSON.createArrayNode();
+      ArrayNode shown = PlainJson.MAPPER.createArrayNode();
       rows.valueStream()
           .filter(
               row -> row.has("container") && (all || row.path("state").asText().equals("running")))

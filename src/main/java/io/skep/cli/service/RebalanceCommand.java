@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.ApprovalNote;
 import io.skep.cli.output.Table;
+import io.skep.model.json.PlainJson;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -38,7 +39,7 @@ public final class RebalanceCommand implements Runnable {
       JsonNode result =
           api.post(
               "/skep/v1/rebalance?dryRun=" + plan,
-              ApiClient.JSON.createObjectNode().putPOJO("services", services));
+              PlainJson.MAPPER.createObjectNode().putPOJO("services", services));
       options.print(
           spec,
           result,

@@ -9,6 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -55,7 +56,10 @@ public final class RollbackCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(
             apiClientOptions.json
-                ? ApiClient.JSON.createObjectNode().put("service", service).put("revision", target)
+                ? PlainJson.MAPPER
+                    .createObjectNode()
+                    .put("service", service)
+                    .put("revision", target)
                 : service + ": rolling back to revision " + target);
         out.flush();
         return done.getStatusCode() < 300 ? 0 : 1;

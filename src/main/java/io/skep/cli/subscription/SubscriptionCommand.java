@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -170,7 +171,7 @@ public final class SubscriptionCommand {
       print(
           spec,
           apiClientOptions.json
-              ? ApiClient.JSON.createObjectNode().put("name", name).toString()
+              ? PlainJson.MAPPER.createObjectNode().put("name", name).toString()
               : name);
       return 0;
     }

@@ -10,6 +10,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.client.PastMoment;
 import io.skep.files.TextFile;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -93,7 +94,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
     try (ApiClient apiClient = apiClientOptions.connect();
         Response made =
             apiClient.send(Request.Method.POST, SubscriptionCommand.PATH, body().toString())) {
-      JsonNode subscription = ApiClient.JSON.readTree(made.getBody());
+      JsonNode subscription = PlainJson.MAPPER.readTree(made.getBody());
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           apiClientOptions.json
@@ -107,7 +108,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
   }
 
   private ObjectNode body() {
-    ObjectNode body = ApiClient.JSON.createObjectNode().put("name", name);
+    ObjectNode body = PlainJson.MAPPER.createObjectNode().put("name", name);
     put(body, "service", service);
     put(body, "principal", principal);
     if (!types.isEmpty()) {

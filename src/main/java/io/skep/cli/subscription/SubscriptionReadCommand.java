@@ -8,6 +8,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.EventLine;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -63,7 +64,9 @@ final class SubscriptionReadCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try {
       out.println(
-          apiClientOptions.json ? data : EventLine.of(ApiClient.JSON.readTree(data).path("data")));
+          apiClientOptions.json
+              ? data
+              : EventLine.of(PlainJson.MAPPER.readTree(data).path("data")));
     } catch (JsonProcessingException e) {
       throw new CommandFailed("not an event: " + id + " " + data);
     }

@@ -8,6 +8,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Lifetime;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -62,13 +63,13 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      ObjectNode ask = ApiClient.JSON.createObjectNode();
+      ObjectNode ask = PlainJson.MAPPER.createObjectNode();
       ask.put("role", role)
           .put("ttlSeconds", Lifetime.of("ttl", ttl).toSeconds())
           .put("uses", uses);
       try (ApiClient apiClient = apiClientOptions.connect();
           Response made = apiClient.send(Request.Method.POST, PATH, ask.toString())) {
-        JsonNode token = ApiClient.JSON.readTree(made.getBody());
+        JsonNode token = PlainJson.MAPPER.readTree(made.getBody());
         print(spec, apiClientOptions.json ? token.toPrettyString() : token.path("token").asText());
         return 0;
       } catch (IOException e) {
@@ -134,7 +135,7 @@ public final class TokenCommand {
         print(
             spec,
             apiClientOptions.json
-                ? ApiClient.JSON.createObjectNode().put("id", id).toString()
+                ? PlainJson.MAPPER.createObjectNode().put("id", id).toString()
                 : id);
         return done.getStatusCode() < 300 ? 0 : 1;
       }

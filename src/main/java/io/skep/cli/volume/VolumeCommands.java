@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +78,7 @@ public final class VolumeCommands {
     @Override
     public Integer call() {
       ObjectNode body =
-          ApiClient.JSON.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
+          PlainJson.MAPPER.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
       try (ApiClient apiClient = apiClientOptions.connect()) {
         JsonNode answer = apiClient.post(PATH + "/" + UrlText.encode(volume) + "/release", body);
         apiClientOptions.print(spec, answer, out -> VolumeText.released(out, answer));

@@ -12,6 +12,7 @@ import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.client.SpecFile;
 import io.skep.cli.output.ProgressLine;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ public final class WhatIfCommand implements Callable<Integer> {
   }
 
   private ObjectNode question() {
-    ObjectNode question = ApiClient.JSON.createObjectNode();
+    ObjectNode question = PlainJson.MAPPER.createObjectNode();
     question.put("from", PastMoment.from(from, clock));
     if (to != null) {
       question.put("to", PastMoment.of(to, clock));
@@ -97,7 +98,7 @@ public final class WhatIfCommand implements Callable<Integer> {
     without.forEach(question.putArray("withoutNodes")::add);
     ArrayNode nodes = question.putArray("addNodes");
     for (String size : added) {
-      nodes.add(ApiClient.JSON.<JsonNode>valueToTree(NodeSize.parse(size)));
+      nodes.add(PlainJson.MAPPER.<JsonNode>valueToTree(NodeSize.parse(size)));
     }
     ObjectNode all = question.putObject("specs");
     specs.forEach(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.sun.net.httpserver.HttpServer;
 import io.skep.cli.Main;
+import io.skep.model.json.PlainJson;
 import io.skep.testbed.JsonServer;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.PrivateCa;
@@ -149,7 +150,8 @@ final class EndpointChoiceTest {
         exchange -> {
           try (exchange) {
             byte[] seen =
-                ApiClient.JSON.writeValueAsBytes(exchange.getRequestHeaders().get("Authorization"));
+                PlainJson.MAPPER.writeValueAsBytes(
+                    exchange.getRequestHeaders().get("Authorization"));
             exchange.sendResponseHeaders(200, seen.length);
             exchange.getResponseBody().write(seen);
           }

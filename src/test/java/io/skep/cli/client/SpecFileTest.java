@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.json.PlainJson;
 import io.skep.testbed.SavedAs;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,7 +29,7 @@ final class SpecFileTest {
   @ParameterizedTest
   @EnumSource
   void aSpecIsReadAloneOrAsDockerPrintsIt(SavedAs way) throws IOException {
-    JsonNode expected = ApiClient.JSON.readTree(SPEC.replace('\'', '"'));
+    JsonNode expected = PlainJson.MAPPER.readTree(SPEC.replace('\'', '"'));
     assertThat(read(way, SPEC)).isEqualTo(expected);
     assertThat(read(way, "[{'ID':'x','Spec':" + SPEC + "}]")).isEqualTo(expected);
     assertThat(warnings.toString()).isEmpty();

@@ -3,9 +3,9 @@ package io.skep.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.migration.ImportStep;
+import io.skep.model.json.PlainJson;
 import io.skep.model.json.SpecJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ final class SavedSwarmFileTest {
 
   @BeforeEach
   void write() throws IOException {
-    saved = SpecJson.read(ApiClient.JSON.readTree(SAMPLE.toFile()), SavedSwarm.class);
+    saved = SpecJson.read(PlainJson.MAPPER.readTree(SAMPLE.toFile()), SavedSwarm.class);
     file = new SavedSwarmFile(folder.resolve("swarm.age"), folder.resolve("key"));
     file.write(saved);
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.skep.cli.Main;
-import io.skep.cli.client.ApiClient;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,7 +63,7 @@ final class TerminalTest {
   /** Returns an answer that has the hostile text in the fields of all these commands. */
   private static String answer(String path) {
     ObjectNode entry =
-        ApiClient.JSON.createObjectNode().put("index", 1).put("time", "2026-01-01T00:00:00Z");
+        PlainJson.MAPPER.createObjectNode().put("index", 1).put("time", "2026-01-01T00:00:00Z");
     for (String field : "name subject text changed message state reason cause status".split(" ")) {
       entry.put(field, HOSTILE);
     }

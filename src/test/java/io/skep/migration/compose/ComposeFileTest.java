@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.skep.cli.client.ApiClient;
 import io.skep.compose.ComposeStack;
+import io.skep.model.json.PlainJson;
 import io.skep.model.json.SpecJson;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
@@ -35,7 +35,7 @@ final class ComposeFileTest {
   }
 
   private static SortedMap<String, JsonNode> one(String name, String json) throws IOException {
-    return new TreeMap<>(Map.of(name, ApiClient.JSON.readTree(json.replace('\'', '"'))));
+    return new TreeMap<>(Map.of(name, PlainJson.MAPPER.readTree(json.replace('\'', '"'))));
   }
 
   @Test
