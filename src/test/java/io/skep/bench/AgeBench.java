@@ -140,8 +140,8 @@ public final class AgeBench {
     timed(
         "Backup, s",
         () -> first.skep("backup", dir + "/backup", "-R", "" + archive.recipients()).orThrow());
-    note("Live heap, MB", first.heapMegabytes());
-    note("Data directory, MB", first.diskMegabytes());
+    note("Live heap, MB", (double) first.heapMegabytes());
+    note("Data directory, MB", (double) first.diskMegabytes());
     for (int number = 2; number <= 3; number++) {
       ScaleManager next = start(number);
       timed("A new manager's first vote, s", () -> join(next, first));

@@ -55,7 +55,7 @@ final class ScaleManager implements AutoCloseable {
   /** An image whose containers fail after a second. */
   static final String CRASHING = "crash:1";
 
-  private static final Pattern USED = Pattern.compile("used (\\d+)K");
+  private static final Pattern USED = Pattern.compile("total [^\\n]*used (\\d+)K");
 
   private final Process process;
   private final UnixHttp api;
@@ -181,7 +181,9 @@ final class ScaleManager implements AutoCloseable {
     Ran.of(Duration.ofMinutes(2), List.of(tool("jcmd"), pid, "GC.run")).orThrow();
     String info =
         Ran.of(Duration.ofMinutes(1), List.of(tool("jcmd"), pid, "GC.heap_info")).orThrow();
-    return Long.parseLong(USED.matcher(info).results().findFirst().orElseThrow().group(1)) >> 10;
+    // The serial collector has a line for each generation.
+    return USED.matcher(info).results().mapToLong(used -> Long.parseLong(used.group(1))).sum()
+        >> 10;
   }
 
   /**
