@@ -261,11 +261,10 @@ final class RoomsTest {
     Pattern made =
         Pattern.compile("com\\.fasterxml\\..*Mapper\\.(<init>|builder|rebuild|copy)\\(.*");
     assertThat(using(made, type -> true))
-        .as("use PlainJson or StoredJson, and in the command line PlainJson.MAPPER")
+        .as("use PlainJson or StoredJson")
         .containsOnly(
             "model.json.PlainJson",
             "model.json.StoredJson",
-            "cli.client.ApiClient",
             // Stored forms
             "agent.TaskStore",
             "agent.network.NameRecords",

@@ -59,28 +59,28 @@ final class ArchiveLawsTest {
   }
 
   private static List<LoggedEvent> story(String kind, long seed) {
-    switch (kind) {
+    return switch (kind) {
       case "plain" -> {
         Story story = new Story(Seeds.generator(seed), 0);
         story.run();
-        return story.log();
+        yield story.log();
       }
       case "automated" -> {
         AutomatedStory story = new AutomatedStory(Seeds.generator(seed), 0);
         story.run();
-        return story.log();
+        yield story.log();
       }
       case "volumes" -> {
         VolumeStory story = new VolumeStory(seed);
         assertThat(story.run()).isEmpty();
-        return story.log();
+        yield story.log();
       }
       default -> {
         MoveStory story = new MoveStory(seed);
         assertThat(story.run()).isEmpty();
-        return story.log();
+        yield story.log();
       }
-    }
+    };
   }
 
   @ParameterizedTest

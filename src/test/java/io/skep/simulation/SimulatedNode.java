@@ -1,7 +1,5 @@
 package io.skep.simulation;
 
-import org.xbill.DNS.Type;
-
 import io.skep.agent.SteppedAgent;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerView;

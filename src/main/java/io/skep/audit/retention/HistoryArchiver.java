@@ -190,7 +190,7 @@ public final class HistoryArchiver {
 
   private long due(SwarmView now, long from) {
     Instant time = clock.instant();
-    long objects = now.tasks().size() + now.services().size() + now.nodes().size();
+    long objects = (long) now.tasks().size() + now.services().size() + now.nodes().size();
     NextPiece next =
         new NextPiece(
             from, now.index(), Math.max(kept, objects), now.horizon().index(), allowed(now, time));

@@ -85,7 +85,7 @@ public record LogGrowth(
   }
 
   private static long size(StoredEvent event) {
-    return OVERHEAD
+    return (long) OVERHEAD
         + (event.isEmptied() ? 0 : event.bytes().length)
         + event.manifest().length()
         + event.persistenceId().length();

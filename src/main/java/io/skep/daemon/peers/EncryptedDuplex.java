@@ -63,6 +63,7 @@ final class EncryptedDuplex implements Duplex {
   }
 
   @Override
+  @SuppressWarnings("ThreadPriorityCheck")
   public void write(ByteBuffer bytes) throws IOException {
     byte[] all = new byte[bytes.remaining()];
     bytes.get(all);
