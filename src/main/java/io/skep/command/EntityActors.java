@@ -68,7 +68,10 @@ record EntityActors(PersistenceId pid, ViewStates states) {
           object(
               new SubscriptionDecider(id),
               view -> view.shared().subscriptions().get(new SubscriptionId(id)));
-      case ACCESS -> resumed(new PolicyDecider(), view -> Optional.of(view.policy()));
+      case ACCESS ->
+          resumed(
+              new PolicyDecider(),
+              view -> Optional.of(view.policy()).filter(policy -> policy.ca() != null));
       case TASK -> EventSourcedEntity.create(pid, new TaskDecider(id));
       case DEPLOYMENT -> EventSourcedEntity.create(pid, new DeploymentDecider(id));
       case MOVE -> EventSourcedEntity.create(pid, new MoveDecider(id));
