@@ -1,6 +1,7 @@
 package io.skep.releases;
 
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine;
@@ -18,7 +19,9 @@ final class Flags {
 
   static SortedSet<String> all() throws ReflectiveOperationException {
     SortedSet<String> lines = new TreeSet<>();
-    add(spec(AnyVersion.type("cli.Main")), lines);
+    Method skep = AnyVersion.type("cli.Main").getDeclaredMethod("commandLine");
+    skep.setAccessible(true);
+    add(((CommandLine) skep.invoke(null)).getCommandSpec(), lines);
     add(spec(AnyVersion.type("daemon.DaemonMain$SkepCommand", "app.Main$SkepCommand")), lines);
     return lines;
   }
