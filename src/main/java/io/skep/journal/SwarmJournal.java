@@ -128,6 +128,11 @@ public interface SwarmJournal extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /** Returns {@link #bytes} without what is only in memory, which grows when events are emptied. */
+  default OptionalLong flushedBytes() {
+    return bytes();
+  }
+
   /** Refuses new writes and fails the waiting ones. */
   @Override
   void close();

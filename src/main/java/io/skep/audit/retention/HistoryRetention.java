@@ -157,7 +157,7 @@ public final class HistoryRetention {
       return old;
     }
     boolean large =
-        settings.bytes().isPresent() && journal.bytes().orElse(0) > settings.bytes().get();
+        settings.bytes().isPresent() && journal.flushedBytes().orElse(0) > settings.bytes().get();
     long tenth = from + Math.max(WORTH_A_HORIZON, (last - from) / 10);
     return large ? Math.min(tenth, lastUntil(now.minus(settings.keyMemory()), last)) : 0;
   }

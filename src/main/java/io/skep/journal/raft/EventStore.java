@@ -236,6 +236,10 @@ final class EventStore implements AutoCloseable {
     return reading(() -> files.bytes());
   }
 
+  long unflushedBytes() {
+    return reading(() -> files.unflushedBytes());
+  }
+
   /**
    * Rewrites the files without the rows that were replaced or deleted, which takes about a second
    * for 100 MB. Other uses of the store wait only if it is closed or replaced meanwhile.

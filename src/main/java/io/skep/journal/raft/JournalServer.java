@@ -196,6 +196,10 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   /** The size of the store, without removed payloads that still take space. */
   long storedBytes() {
+    return Math.max(0, store.bytes() + store.unflushedBytes() - checkpoints.unused());
+  }
+
+  long flushedBytes() {
     return Math.max(0, store.bytes() - checkpoints.unused());
   }
 

@@ -219,6 +219,11 @@ public final class RaftJournal implements SwarmJournal {
     return OptionalLong.of(server.storedBytes());
   }
 
+  @Override
+  public OptionalLong flushedBytes() {
+    return OptionalLong.of(server.flushedBytes());
+  }
+
   /** Completes when entities can recover, because all acknowledged events are in the store. */
   CompletableFuture<Void> caughtUp() {
     return server.caughtUp();

@@ -155,9 +155,14 @@ final class StoreFiles implements AutoCloseable {
     return families.get(4);
   }
 
-  /** The size of the files in bytes, with the events that are not flushed yet. */
+  /** The size of the events that are not in the files yet. */
+  long unflushedBytes() {
+    return property(events(), "rocksdb.cur-size-all-mem-tables");
+  }
+
+  /** The size of the files in bytes, without what is not flushed yet. */
   long bytes() {
-    long sum = property(events(), "rocksdb.cur-size-all-mem-tables");
+    long sum = 0;
     for (var family : families) {
       sum += property(family, "rocksdb.live-sst-files-size");
     }

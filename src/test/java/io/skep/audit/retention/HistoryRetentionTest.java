@@ -122,9 +122,9 @@ final class HistoryRetentionTest {
 
   @Test
   void aLimitOfTheSizeRemovesTheOldestFirst() {
-    long before = journal.bytes().orElseThrow();
+    long before = journal.flushedBytes().orElseThrow();
     advance(retention(settings(Optional.empty(), Optional.of(before * 3 / 4))));
-    assertThat(journal.bytes().orElseThrow()).isLessThan(before * 3 / 4);
+    assertThat(journal.flushedBytes().orElseThrow()).isLessThan(before * 3 / 4);
     assertThat(view.current().horizon().index()).isLessThan(EVENTS - 1_000);
   }
 
