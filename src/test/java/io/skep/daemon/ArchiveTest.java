@@ -206,7 +206,6 @@ final class ArchiveTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void nothingLeavesWhileTheArchiveCannotBeUsed() throws IOException {
     LocalDaemon manager = swarms.start("manager");
     manager.init();
@@ -256,7 +255,6 @@ final class ArchiveTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void managersThatAreNewOrWereAwayGoOnFromTheRecordedState() throws IOException {
     String often = "skep.raft-journal.checkpoint-bytes = 64 KiB";
     LocalDaemon first = swarms.start("first", often);

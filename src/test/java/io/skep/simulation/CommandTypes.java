@@ -6,7 +6,9 @@ import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.retention.HistoryArchived;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.retention.StateRecorded;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
@@ -54,7 +56,9 @@ final class CommandTypes {
               SubscriptionCommand.GiveUp.class,
               SubscriptionCommand.StopDelivery.class,
               SubscriptionCommand.FinishRedelivery.class,
-              HistoryRemoved.class),
+              HistoryRemoved.class,
+              HistoryArchived.class,
+              StateRecorded.class),
           "the leader, while it carries out another command",
           Set.of(ServiceCommand.Addressed.class, ServiceCommand.Plain.class, CommandRefused.class));
 
