@@ -1,18 +1,27 @@
 package io.skep.protocol;
 
 import java.io.ByteArrayOutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes small parts from threads that may block, and passes them to a stream. It joins them while
- * the stream is busy and delays none otherwise, so a part costs no change of threads. Thread-safe.
+ * Takes small parts from threads that may block, and passes them to a stream. It joins those that
+ * follow each other closely, so a part costs no change of threads. Thread-safe.
  */
 public final class ByteBatches {
   /** Writers wait while so many bytes do. */
   private static final int MOST_BYTES = 64 << 10;
+
+  /**
+   * After a small batch, so that a stream that keeps up with its writer does not get single parts.
+   */
+  private static final Executor PAUSE =
+      CompletableFuture.delayedExecutor(4, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final SourceQueueWithComplete<ByteString> out;
   private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
@@ -77,7 +86,9 @@ public final class ByteBatches {
     if (batch.isEmpty()) {
       out.complete();
     } else {
-      out.offer(batch).whenComplete((_, _) -> offered());
+      out.offer(batch)
+          .whenCompleteAsync(
+              (_, _) -> offered(), batch.size() < MOST_BYTES ? PAUSE : Runnable::run);
     }
   }
 
