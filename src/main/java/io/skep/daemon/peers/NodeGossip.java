@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
 
-  private static final Duration WORKERS_WAIT = Duration.ofSeconds(2);
+  private static final Duration REGISTRATION = Duration.ofSeconds(2);
   private static final Duration LONGEST_START = Duration.ofSeconds(15);
   private static final int MOST_MISSING = 4 * GossipCells.SIZE;
 
@@ -52,8 +52,8 @@ public final class NodeGossip implements AutoCloseable {
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
-   * Starts the gossip on a separate thread. A worker's waits, so that it does not compete for the
-   * CPU with the node's registration and its first tasks.
+   * Starts the gossip on a separate thread. Outside of the Raft group it waits, so that it does not
+   * compete for the CPU with the node's registration and its first tasks.
    *
    * @param allowed which nodes may take part
    */
@@ -61,7 +61,7 @@ public final class NodeGossip implements AutoCloseable {
     SwarmState state = context.state();
     GossipSettings settings = context.settings().membership().gossip();
     startAfter(
-        state.isManager() ? Duration.ZERO : WORKERS_WAIT,
+        state.member() ? Duration.ZERO : REGISTRATION,
         settings.patience(),
         () ->
             Gossip.start(

@@ -19,7 +19,7 @@ public final class WarmupRunner implements AutoCloseable {
    * The polling interval. Also delays the warm-up, which must not compete for the CPU with the
    * start of the node.
    */
-  private static final Duration LOOK = Duration.ofSeconds(4);
+  private static final Duration LOOK = Duration.ofSeconds(2);
 
   private static final Duration END = Duration.ofSeconds(5);
 
@@ -61,23 +61,26 @@ public final class WarmupRunner implements AutoCloseable {
 
   private void warmUp() {
     try {
-      Optional<SwarmManager> follows;
-      do {
+      Optional<SwarmManager> follows = Optional.empty();
+      // The first look can fall into the last moments of a join.
+      for (int settled = 0; settled < 2; ) {
         Thread.sleep(LOOK);
         follows = manager.get();
         if (follows.filter(self -> self.system().leads()).isPresent()) {
           return;
         }
-      } while (follows
-          .filter(self -> self.system().isSettled() && self.system().writes())
-          .isEmpty());
+        boolean isSettled =
+            follows.filter(self -> self.system().isSettled() && self.system().writes()).isPresent();
+        settled = isSettled ? settled + 1 : 0;
+      }
       LOG.info(
           "warming up with a temporary swarm; its lines (manager warmup, term 1) do not concern"
               + " the real one");
       long began = System.nanoTime();
       int writes = settings.warmupWrites();
       int made =
-          LeaderWarmup.run(folder, settings, follows.get().active().secrets(), engineProxy, writes);
+          LeaderWarmup.run(
+              folder, settings, follows.orElseThrow().active().secrets(), engineProxy, writes);
       long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
       LOG.info("warmed up as a leader with {} of {} writes in {} ms", made, writes, millis);
     } catch (InterruptedException e) {
