@@ -16,16 +16,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** A join in progress, until a manager admits or refuses this machine. */
 final class PendingJoin {
-  /** How long the client waits for the join. The attempt continues in the background. */
+  /** How long the client waits for a manager's answer. The attempt continues in the background. */
   static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
+
+  /** The client of an admitted node waits this much longer, as a busy host starts slowly. */
+  private static final Duration STARTING = Duration.ofSeconds(40);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -34,6 +40,7 @@ final class PendingJoin {
   private final ActorSystem<?> system;
   private final CompletableFuture<Void> done;
   private volatile JoinClient.@Nullable Attempt<JoinedNode> attempt;
+  private volatile boolean isAdmitted;
 
   PendingJoin(
       NodeEnrollment nodeEnrollment,
@@ -47,12 +54,30 @@ final class PendingJoin {
   }
 
   /** Returns a copy of the stage that fails after a timeout. */
-  static CompletionStage<Void> inTime(CompletableFuture<Void> done) {
+  static CompletionStage<Void> inTime(CompletableFuture<Void> done, BooleanSupplier isAdmitted) {
+    return inTime(
+        done,
+        isAdmitted,
+        delay -> CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  static CompletionStage<Void> inTime(
+      CompletableFuture<Void> done,
+      BooleanSupplier isAdmitted,
+      Function<Duration, Executor> after) {
     CompletableFuture<Void> answer = done.copy();
-    CompletableFuture.delayedExecutor(CLIENTS_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+    Runnable giveUp =
+        () -> answer.completeExceptionally(new ApiException(503, JoinClient.timeoutWords()));
+    after
+        .apply(CLIENTS_WAIT)
         .execute(
-            () -> answer.completeExceptionally(new ApiException(503, JoinClient.timeoutWords())));
+            () ->
+                after.apply(isAdmitted.getAsBoolean() ? STARTING : Duration.ZERO).execute(giveUp));
     return answer;
+  }
+
+  boolean isAdmitted() {
+    return isAdmitted;
   }
 
   /**
@@ -71,6 +96,7 @@ final class PendingJoin {
         .whenComplete(
             (joinedNode, failure) -> {
               if (joinedNode != null) {
+                isAdmitted = true;
                 let.accept(joinedNode);
               } else {
                 refused.run();
@@ -100,7 +126,7 @@ final class PendingJoin {
    *     others cannot reach, if that is found out while the client is still waiting
    */
   void await(SwarmNode made, Consumer<Runnable> leave) {
-    long deadline = System.nanoTime() + CLIENTS_WAIT.toNanos();
+    long deadline = System.nanoTime() + STARTING.toNanos();
     Thread.ofVirtual()
         .name("await-ready")
         .start(

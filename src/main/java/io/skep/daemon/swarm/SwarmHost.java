@@ -390,7 +390,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
     later(() -> swarmJoiner.begin(request, done));
-    return PendingJoin.inTime(done);
+    return PendingJoin.inTime(done, () -> swarmJoiner.isAdmitted() || swarmNode != null);
   }
 
   @Override

@@ -63,6 +63,11 @@ final class SwarmJoiner {
     return joining == null ? null : joining.localStatus();
   }
 
+  /** Whether a manager has admitted this node, which is starting now. */
+  boolean isAdmitted() {
+    return Optional.ofNullable(pending).filter(PendingJoin::isAdmitted).isPresent();
+  }
+
   Optional<String> obstacle() {
     return Optional.ofNullable(pending).flatMap(PendingJoin::obstacle);
   }
