@@ -114,21 +114,7 @@ final class Swarm implements AutoCloseable {
 
   /** Lets a host join; returns once a manager shows it ready. */
   void join(String name, String role, Member through) {
-    Member member = member(name);
-    String token = docker(through).ok("swarm", "join-token", "-q", role);
-    String address = member.host().address();
-    Ran joined =
-        docker(member)
-            .run(
-                "swarm",
-                "join",
-                "--token",
-                token,
-                "--advertise-addr",
-                address,
-                "--listen-addr",
-                address + ":2377",
-                through.host().address() + ":2377");
+    Ran joined = askToJoin(name, docker(through).ok("swarm", "join-token", "-q", role), through);
     if (!joined.err().contains("will continue in the background")) {
       joined.orThrow();
     }
@@ -137,6 +123,22 @@ final class Swarm implements AutoCloseable {
         .pollInterval(Duration.ofMillis(100))
         .ignoreException(IOException.class)
         .until(() -> node(through, name).filter(Node::isReady).isPresent());
+  }
+
+  /** Runs {@code docker swarm join} on a host. */
+  Ran askToJoin(String name, String token, Member through) {
+    String address = member(name).host().address();
+    return docker(member(name))
+        .run(
+            "swarm",
+            "join",
+            "--token",
+            token,
+            "--advertise-addr",
+            address,
+            "--listen-addr",
+            address + ":2377",
+            through.host().address() + ":2377");
   }
 
   /** Forgets a host that is to be in the swarm no more, and ends it. */

@@ -168,17 +168,7 @@ public final class WaitingBench {
         Thread.sleep(BOOTED);
         try (AutoCloseable _ = load.get()) {
           long begun = System.nanoTime();
-          Ran ran =
-              swarm
-                  .docker(next)
-                  .run(
-                      "swarm",
-                      "join",
-                      "--token",
-                      token,
-                      "--advertise-addr",
-                      next.host().address(),
-                      manager.host().address() + ":2377");
+          Ran ran = swarm.askToJoin(name, token, manager);
           seconds[round] = (System.nanoTime() - begun) / 1e9;
           late += ran.exit() == 0 ? 0 : 1;
         }

@@ -32,6 +32,7 @@ public final class AgeBench {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final int ROUNDS = 3;
   private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration SETTLING = Duration.ofSeconds(20);
 
   private final Path dir;
   private final BenchArchive archive;
@@ -103,19 +104,13 @@ public final class AgeBench {
           RetentionSettings.of(skep),
           events,
           System.nanoTime() + limit.toNanos());
-      // The nodes of the crash loops do not exist, so the first leader replaces their tasks.
       ScaleManager aged = start(1);
       awaitWrite(aged);
-      await()
-          .atMost(PATIENCE)
-          .during(Duration.ofSeconds(15))
-          .ignoreExceptions()
-          .until(
-              () ->
-                  aged.api().json("GET", "/nodes", "").findValuesAsText("State").stream()
-                          .filter("down"::equals)
-                          .count()
-                      == 10);
+      // The nodes of the crash loops do not exist, and would be declared down during the rounds.
+      for (int node = 0; node < CrashLoops.NODES; node++) {
+        aged.api().send("DELETE", "/nodes/n" + node + "?force=true", "");
+      }
+      Thread.sleep(SETTLING);
       stop();
       Files.move(dir.resolve("m1"), dir.resolve("aged"));
     }

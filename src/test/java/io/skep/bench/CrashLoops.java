@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
 public final class CrashLoops implements Iterator<LoggedEvent> {
   static final int SERVICES = 50;
   private static final int SLOTS = 4;
-  private static final int NODES = 10;
+  static final int NODES = 10;
   private static final int KEPT = 5;
   private static final Duration STEP = Duration.ofMillis(3_000);
 
