@@ -127,7 +127,8 @@ final class TreeFiles implements SubtreeHashes {
 
   /** Drops the hashes that only the leaves up to a size need. The tree must have that size. */
   void dropUpTo(long size) throws IOException {
-    for (int level = 0; count(range.size(), level) > 0; level++) {
+    // An attempt that could not save the frontier has copied the files already.
+    for (int level = 0; start < size && count(range.size(), level) > 0; level++) {
       try (FileChannel in = FileChannel.open(file(level));
           OutputStream out = Files.newOutputStream(file(level, size))) {
         in.position((firstOfTile(size, level) - firstOfTile(start, level)) * Hash.BYTES);
