@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -70,6 +71,15 @@ public final class AtomicFile implements Closeable {
     Path temporary = Files.createTempFile(Directories.parent(file), ".skep-", ".part");
     temporary.toFile().deleteOnExit();
     return new AtomicFile(file, temporary, PRIVATE);
+  }
+
+  /**
+   * Begins to replace a file that other hosts may write too. The temporary file gets an unused
+   * name, which ends with {@code .new}.
+   */
+  public static AtomicFile openShared(Path file, String permissions) throws IOException {
+    Path own = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
+    return new AtomicFile(file, temporaryOf(own), permissions);
   }
 
   /** The temporary file of {@link #open}. The next write reuses one that a crash has left. */

@@ -83,7 +83,12 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
    * @throws ForgedException with the piece's name, if it is missing, does not open or was changed
    */
   public <T> T read(Piece piece, Reader<T> reader) throws ForgedException {
-    try (FileChannel file = FileChannel.open(directory.resolve(piece.name()));
+    return read(directory.resolve(piece.name()), keys, piece, reader);
+  }
+
+  static <T> T read(Path path, List<String> keys, Piece piece, Reader<T> reader)
+      throws ForgedException {
+    try (FileChannel file = FileChannel.open(path);
         InputStream export = new BufferedInputStream(AgeStreams.decrypting(file, keys))) {
       return reader.read(export);
     } catch (NoSuchFileException e) {

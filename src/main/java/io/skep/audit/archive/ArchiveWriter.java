@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Adds pieces to an archive. It never changes or deletes another file there.
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  */
 public record ArchiveWriter(Path directory, Path recipients) {
   private static final String MARK = "skep-archive-";
+  private static final String UNFINISHED = "[0-9]*Z-????????.age.*-*-*-*-*.new";
 
   /**
    * Makes sure that this is the swarm's archive, and marks an unused directory as such. So a mount
@@ -74,8 +77,9 @@ public record ArchiveWriter(Path directory, Path recipients) {
   }
 
   /**
-   * Writes a piece, and verifies what the directory then has under its name. For that it is also
-   * encrypted for a key that is forgotten afterwards.
+   * Writes a piece and verifies it, for which it is also encrypted for a key that is forgotten
+   * afterwards. A former leader may still be writing the same piece, so a file gets the piece's
+   * name only when it is verified, and is never deleted then.
    *
    * @param export returns the next bytes of the export; empty at its end
    * @param root what the tree over the log has at the piece's last event
@@ -87,23 +91,45 @@ public record ArchiveWriter(Path directory, Path recipients) {
     List<String> keys =
         Stream.concat(publicKeys().stream(), Stream.of(own.getPublic().toString())).toList();
     Path file = directory.resolve(piece.name());
-    try (AtomicFile next = AtomicFile.open(file, AtomicFile.PUBLIC)) {
+    deleteUnfinished();
+    try (AtomicFile next = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
       try (FileChannel channel = FileChannel.open(next.temporary(), StandardOpenOption.WRITE);
           OutputStream out = AgeStreams.encrypting(channel, keys)) {
         for (Optional<byte[]> bytes = export.get(); bytes.isPresent(); bytes = export.get()) {
           out.write(bytes.get());
         }
       }
-      next.commit();
-    }
-    try {
+      next.sync();
       Earlier whole = new Earlier("this manager's tree", new Checkpoint("", piece.last(), root));
-      Archive written =
-          new Archive(directory, List.of(own.getPrivate().toString()), List.of(piece));
-      var _ = written.read(piece, in -> ExportVerifier.verify(in, List.of(), whole, progress));
+      var _ =
+          Archive.read(
+              next.temporary(),
+              List.of(own.getPrivate().toString()),
+              piece,
+              in -> ExportVerifier.verify(in, List.of(), whole, progress));
+      // A mounted bucket renames a file by copying it.
+      long verified = checksum(next.temporary());
+      next.commit();
+      if (checksum(file) != verified) {
+        throw new ForgedException(piece + " has changed with its name");
+      }
     } catch (ForgedException e) {
-      Files.deleteIfExists(file);
       throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
+    }
+  }
+
+  private void deleteUnfinished() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED)) {
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  private static long checksum(Path file) throws IOException {
+    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return in.getChecksum().getValue();
     }
   }
 
