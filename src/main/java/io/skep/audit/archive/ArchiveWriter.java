@@ -47,6 +47,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
           directory
               + " is no directory on this manager (expected: the absolute path of one that all managers have mounted)");
     }
+    var _ = publicKeys();
     Path mark = directory.resolve(MARK + owner);
     if (Files.exists(mark)) {
       return;
@@ -63,7 +64,6 @@ public record ArchiveWriter(Path directory, Path recipients) {
           "%s is not the directory of the earlier pieces (expected: the same mount on all managers; to go on in a new directory, create the empty file %s)"
               .formatted(directory, mark));
     }
-    var _ = publicKeys();
     Files.createFile(mark);
   }
 

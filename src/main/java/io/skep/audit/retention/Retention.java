@@ -39,6 +39,8 @@ public final class Retention {
   /** Whether what an earlier leader or an interrupted round has begun is done. */
   private volatile boolean finished;
 
+  private volatile Optional<String> logged = Optional.empty();
+
   /**
    * Creates it for one term.
    *
@@ -66,6 +68,15 @@ public final class Retention {
 
   /** Removes all that is due; blocks. Returns what has interrupted it, if anything has. */
   public Optional<String> round() {
+    Optional<String> obstacle = attempt();
+    if (!obstacle.equals(logged)) {
+      logged = obstacle;
+      obstacle.ifPresent(LOG::warn);
+    }
+    return obstacle;
+  }
+
+  private Optional<String> attempt() {
     if (FormatRules.keepsFirstFormat(view.current())) {
       return Optional.empty();
     }
@@ -114,13 +125,16 @@ public final class Retention {
     return Optional.empty();
   }
 
-  private static String reason(Exception e) {
+  private String reason(Exception e) {
     Throwable cause =
         e instanceof UncheckedIOException ? Objects.requireNonNullElse(e.getCause(), e) : e;
     String words =
         cause instanceof AccessDeniedException
             ? cause.getMessage() + ": Permission denied"
             : String.valueOf(cause.getMessage());
+    if (words.equals("No space left on device")) {
+      return settings.archive().map(archive -> archive.directory() + ": ").orElse("") + words;
+    }
     return words.contains("Read-only file system")
         ? words + " (expected: a writable mount that is in ReadWritePaths= of skep.service)"
         : words;

@@ -55,7 +55,7 @@ final class LogChecks {
               + "."
               + outlook
                   .bound()
-                  .map(limit -> " The archive keeps it at about " + Sizes.text(limit) + ".")
+                  .map(limit -> " Above " + Sizes.text(limit) + ", events are due for the archive.")
                   .orElse(""));
     }
     String words = rate + writer + ". At this rate, the disk is full in " + text(left);

@@ -28,13 +28,14 @@ public record DiskOutlook(
             .flatMap(_ -> retention.age())
             .map(age -> (long) (growth.bytesPerSecond() * age.toSeconds()))
             .stream();
-    Optional<Long> bySize =
-        retention
-            .liveBytes()
-            .filter(limit -> stored.isPresent() && stored.getAsLong() <= limit * OVERDUE + SLACK);
-    return Stream.concat(bySize.stream(), byAge)
+    return Stream.concat(retention.liveBytes().stream(), byAge)
         .min(Long::compare)
-        .filter(limit -> stored.isPresent() && limit - stored.getAsLong() < free);
+        .filter(limit -> stored.isPresent() && holds(limit * OVERDUE + SLACK - stored.getAsLong()));
+  }
+
+  /** An archive that has stopped must become overdue before the disk is full. */
+  private boolean holds(double untilOverdue) {
+    return untilOverdue >= 0 && untilOverdue < free;
   }
 
   /** Returns the time until the disk is full at this rate; empty if it never is. */

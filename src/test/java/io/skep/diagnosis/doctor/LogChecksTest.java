@@ -52,6 +52,8 @@ final class LogChecksTest {
     assertThat(outlook(200 << 20, 1L << 30, "archive = /a").fullIn()).isEmpty();
     assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isEmpty();
     assertThat(outlook(900 << 20, 1L << 30, "archive = /a").fullIn()).isPresent();
+    assertThat(outlook(900 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isPresent();
+    assertThat(outlook(300 << 20, 50 << 20, "archive = /a").fullIn()).isPresent();
     assertThat(outlook(200 << 20, 1L << 30, "archive = /a, size = 10 GiB").fullIn()).isPresent();
     assertThat(outlook(200 << 20, 1L << 30, "size = 256 MiB").fullIn()).isPresent();
   }
