@@ -45,6 +45,9 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   interface ExportFile {
     <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException;
 
+    /** Throws if the file is not what its name says. */
+    default void check(Verified content) throws ForgedException {}
+
     static ExportFile plain(Path file) {
       return new ExportFile() {
         @Override
@@ -63,6 +66,11 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
         @Override
         public <T> T read(Archive.Reader<T> reader) throws ForgedException {
           return archive.read(piece, reader);
+        }
+
+        @Override
+        public void check(Verified content) throws ForgedException {
+          piece.requireContent(content);
         }
       };
     }
@@ -105,6 +113,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
    */
   TemporaryJournal read(Path work) throws IOException, ForgedException {
     Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
+    file.check(verified);
     long last = verified.checkpoint().size();
     TemporaryJournal journal = TemporaryJournal.create(work, last);
     try {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -62,6 +63,12 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
       chain.add(next.get());
     }
     return chain.reversed();
+  }
+
+  /** Returns the pieces that are not in the {@link #chain}, as they overlap it. */
+  public List<Piece> aside() {
+    Set<Piece> chain = Set.copyOf(chain());
+    return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(NEWEST).toList();
   }
 
   /** Returns the piece that ends nearest before an event. */

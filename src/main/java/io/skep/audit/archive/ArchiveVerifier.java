@@ -139,12 +139,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     try {
       Verified verified =
           archive.read(piece, export -> ExportVerifier.verify(export, keys, within, this));
-      if (verified.start().after() + 1 != piece.first()
-          || verified.checkpoint().size() != piece.last()) {
-        throw new ForgedException(
-            "%s has the events %d to %d"
-                .formatted(piece, verified.start().after() + 1, verified.checkpoint().size()));
-      }
+      piece.requireContent(verified);
       if (!disputed.isEmpty()) {
         problems.add(piece + " and a later file disagree about event " + disputed.getFirst());
       }

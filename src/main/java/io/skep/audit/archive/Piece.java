@@ -1,5 +1,8 @@
 package io.skep.audit.archive;
 
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.ExportVerifier.Verified;
+import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Hash;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -50,6 +53,19 @@ public record Piece(long first, long last, Instant time, String root) {
           : Optional.empty();
     } catch (DateTimeParseException e) {
       return Optional.empty();
+    }
+  }
+
+  /** Throws unless the file with this name has what the name says. */
+  public void requireContent(Verified file) throws ForgedException {
+    long after = file.start().after();
+    Checkpoint end = file.checkpoint();
+    if (after + 1 != first || end.size() != last) {
+      throw new ForgedException(
+          "%s has the events %d to %d".formatted(this, after + 1, end.size()));
+    }
+    if (!of(first, last, time, end.root()).equals(this)) {
+      throw new ForgedException(this + " has the events of another history");
     }
   }
 

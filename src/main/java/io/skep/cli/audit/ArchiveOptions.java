@@ -3,8 +3,10 @@ package io.skep.cli.audit;
 import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.Piece;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.PastMoment;
 import io.skep.files.AgeKeys;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -55,8 +57,8 @@ final class ArchiveOptions {
         : String.valueOf(e.getMessage());
   }
 
-  /** Returns the pieces of an archive in order; throws if it has none. */
-  static List<Piece> chain(Archive archive) {
+  /** Returns the pieces of an archive in order, and names those left out; throws if it has none. */
+  static List<Piece> chain(Archive archive, PrintWriter err) {
     List<Piece> chain = archive.chain();
     if (chain.isEmpty()) {
       throw new CommandFailed(
@@ -64,18 +66,41 @@ final class ArchiveOptions {
               + archive
               + " has no pieces (expected: files that a swarm has archived there; see 'skep retention')");
     }
+    List<Piece> aside = archive.aside();
+    if (!aside.isEmpty()) {
+      err.printf(
+          "The archive has pieces that overlap, as after a restore or a failover. The branch with the newest event is read,"
+              + " without %d of them, up to %s. To read that branch, name this piece in --archive.%n",
+          aside.size(), aside.getLast().name());
+      err.flush();
+    }
     return chain;
   }
 
-  /** Whether a piece ends before a moment: the index of an event, or a time. */
-  static boolean endsBefore(Piece piece, String moment) {
-    return isIndex(moment)
-        ? piece.last() < Long.parseLong(moment)
-        : piece.time().isBefore(Instant.parse(moment));
+  /** Returns the error for a moment after the last piece. */
+  static CommandFailed after(Piece last, String moment) {
+    return new CommandFailed(
+        "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
+            .formatted(moment, last.last(), last.time()));
   }
 
-  static boolean isIndex(String moment) {
-    return moment.matches("[0-9]{1,18}");
+  /** Whether a piece ends before a moment in one of the forms of {@link PastMoment}. */
+  static boolean endsBefore(Piece piece, String moment) {
+    return isBefore(piece.last(), piece.time(), moment);
+  }
+
+  /** The same for any event. */
+  static boolean isBefore(long index, Instant time, String moment) {
+    return index(moment)
+        .map(other -> index < other)
+        .orElseGet(() -> time.isBefore(Instant.parse(moment)));
+  }
+
+  /** Returns the event that a moment names; empty if it is a time. */
+  static Optional<Long> index(String moment) {
+    return Optional.of(moment.replaceFirst("^event:", ""))
+        .filter(text -> text.matches("[0-9]{1,19}"))
+        .map(Long::valueOf);
   }
 
   /** Says which events are missing before a piece, given the last one before it; empty if none. */

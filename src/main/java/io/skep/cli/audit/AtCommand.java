@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code skep at}: runs a command that sees the swarm as it was. */
 @Command(
@@ -30,6 +32,8 @@ public final class AtCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Mixin private final ArchiveOptions archiveOptions = new ArchiveOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(index = "0", paramLabel = "WHEN", description = PastMoment.FORMS)
   String when = "";
@@ -53,7 +57,7 @@ public final class AtCommand implements Callable<Integer> {
     Piece piece = pieceOf(archive, moment);
     try (ArchiveServer server = ArchiveServer.load()) {
       ArchiveServer.Served served = server.serve(archive, piece, moment);
-      if (served.index() < piece.first() && !ArchiveOptions.isIndex(moment)) {
+      if (served.index() < piece.first() && ArchiveOptions.index(moment).isEmpty()) {
         requireNoGap(archive, piece);
       }
       // The moment is the present of that server, so all of skep's reads work there.
@@ -61,18 +65,14 @@ public final class AtCommand implements Callable<Integer> {
     }
   }
 
-  private static Piece pieceOf(Archive archive, String moment) {
-    List<Piece> chain = ArchiveOptions.chain(archive);
+  private Piece pieceOf(Archive archive, String moment) {
+    List<Piece> chain = ArchiveOptions.chain(archive, spec.commandLine().getErr());
     Piece piece =
         chain.stream()
             .filter(each -> !ArchiveOptions.endsBefore(each, moment))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandFailed(
-                        "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
-                            .formatted(moment, chain.getLast().last(), chain.getLast().time())));
-    if (ArchiveOptions.isIndex(moment) && Long.parseLong(moment) < piece.first()) {
+            .orElseThrow(() -> ArchiveOptions.after(chain.getLast(), moment));
+    if (ArchiveOptions.index(moment).filter(index -> index < piece.first()).isPresent()) {
       requireNoGap(archive, piece);
     }
     return piece;

@@ -7,6 +7,7 @@ import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.Piece;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.ArchiveServer;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
@@ -128,7 +129,10 @@ public final class LogCommand implements Callable<Integer> {
     }
     Optional<String> first = Optional.ofNullable(since).map(text -> PastMoment.since(text, begun));
     Optional<String> last = Optional.ofNullable(until).map(text -> PastMoment.until(text, begun));
-    List<Piece> chain = ArchiveOptions.chain(archive);
+    List<Piece> chain = ArchiveOptions.chain(archive, spec.commandLine().getErr());
+    if (first.filter(moment -> ArchiveOptions.endsBefore(chain.getLast(), moment)).isPresent()) {
+      throw ArchiveOptions.after(chain.getLast(), "--since " + since);
+    }
     boolean isWhole = true;
     long before = 0;
     try (ArchiveServer server = ArchiveServer.load()) {
@@ -138,8 +142,8 @@ public final class LogCommand implements Callable<Integer> {
           boolean wantsEarlier =
               after + 1 < piece.first()
                   && first
-                      .filter(ArchiveOptions::isIndex)
-                      .filter(index -> Long.parseLong(index) >= piece.first())
+                      .flatMap(ArchiveOptions::index)
+                      .filter(index -> index >= piece.first())
                       .isEmpty();
           isWhole &= isFine(ArchiveOptions.gap(before, piece).filter(_ -> wantsEarlier));
           isWhole &= isFine(readPiece(server, archive, piece));
@@ -178,6 +182,9 @@ public final class LogCommand implements Callable<Integer> {
     Instant lastHeard = clock.instant();
     try (ApiClient apiClient = apiClientOptions.stream()) {
       request = request == null ? null : parts(apiClient, request);
+      ArchiveEnd.of(apiClient)
+          .filter(this::isAskedFor)
+          .ifPresent(end -> end.note(spec.commandLine().getErr()));
       do {
         try {
           read(apiClient);
@@ -195,6 +202,12 @@ public final class LogCommand implements Callable<Integer> {
       } while (follow);
     }
     return 0;
+  }
+
+  private boolean isAskedFor(ArchiveEnd end) {
+    return after < end.index()
+        && (since == null
+            || !ArchiveOptions.isBefore(end.index(), end.time(), PastMoment.since(since, begun)));
   }
 
   /** Returns the ids of the requests of a stack's command, or else the id itself. */

@@ -117,7 +117,7 @@ public final class VerifyCommand implements Callable<Integer> {
       if (file != null) {
         return verifier.verify(in, trusted);
       }
-      var _ = ArchiveOptions.chain(archive);
+      var _ = ArchiveOptions.chain(archive, spec.commandLine().getErr());
       return verifier.verify(trusted);
     } catch (ForgedException e) {
       throw new CommandFailed(
