@@ -95,6 +95,12 @@ final class ArchiveTest {
         .containsSubsequence("service web", "events up to " + archived + " are in the archive");
     assertThat(manager.skep("why", task).orThrow()).contains("web.1", "created web");
     assertThat(manager.skep("revisions", "web").orThrow()).contains("label revision 130 -> 131");
+    Ran revisions = manager.skep("revisions", "web", "--all");
+    assertThat(revisions.out().lines().toList().get(1)).endsWith("the archive has the differences");
+    assertThat(List.of(revisions.err(), manager.skep("log", "--service", "gone").err()))
+        .allMatch(note -> note.contains("up to event " + archived + " of"));
+    assertThat(manager.skep("log", "--since", "" + (archived + 1)).err()).isEmpty();
+    assertThat(manager.skep("undo").orThrow()).doesNotContain("service web");
     assertThat(manager.skep("rollback", "web", "--revision", "5").err())
         .contains("revision 5 of service web is in the archive");
     assertThat(manager.skep("api", "GET", "/services?asOf=" + early).err())
@@ -121,6 +127,10 @@ final class ArchiveTest {
     assertThat(lines).hasSize((int) archived).anyMatch(line -> line.contains("service gone"));
     assertThat(swarms.offline("log", "--service", "web", "--commands").orThrow().lines())
         .hasSize(131);
+    assertThat(swarms.offline("log", "--since", "" + first, "--until", "" + (first + 2)).orThrow())
+        .hasLineCount(3);
+    assertThat(swarms.offline("log", "--since", "" + (archived + 1)).err())
+        .contains("is after the archive");
     assertThat(atMoment(early, "/services").findValuesAsText("Name"))
         .containsExactlyInAnyOrder("web", "gone");
     assertThat(atMoment("" + (first + 1), "/services/web").at("/Spec/Labels/revision").asText())
@@ -156,6 +166,7 @@ final class ArchiveTest {
                 .orThrow())
         .contains("after event " + archived);
 
+    strayPiecesAreNamed();
     missingAndDamagedPiecesAreNamed();
   }
 
@@ -177,6 +188,22 @@ final class ArchiveTest {
       return LocalDaemon.json(
           LocalDaemon.run(Main.commandLine(), "api", "GET", path, "-H", host).orThrow());
     }
+  }
+
+  private void strayPiecesAreNamed() throws IOException {
+    Path first = swarms.archive.resolve(swarms.pieces().getFirst().name());
+    Piece real = swarms.pieces().getLast();
+    Piece stray = new Piece(real.first(), real.last(), real.time().plusSeconds(1), "00000000");
+    Path copy = Files.copy(first, swarms.archive.resolve(stray.name()));
+    assertThat(swarms.offline("log").err()).contains(real.name(), stray + " has the events 1 to");
+
+    Files.copy(swarms.archive.resolve(real.name()), copy, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(
+            List.of(
+                swarms.offline("at", "" + real.last(), "true").err(),
+                swarms.offline("verify").err()))
+        .allMatch(words -> words.contains(real.name()) && words.contains("of another history"));
+    Files.delete(copy);
   }
 
   private void missingAndDamagedPiecesAreNamed() throws IOException {

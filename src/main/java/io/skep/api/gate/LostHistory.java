@@ -47,8 +47,9 @@ public final class LostHistory {
         horizon.index() == 0
             ? words
             : words
-                + " (what was removed before "
-                + horizon.time()
-                + (horizon.isOfArchive() ? " is only in the archive)" : " is not kept)"));
+                + (horizon.isOfArchive()
+                        ? " (what happened before %s is only in the archive)"
+                        : " (what was removed before %s is not kept)")
+                    .formatted(horizon.time()));
   }
 }

@@ -81,6 +81,9 @@ final class RevisionJson {
   private static String changed(Line line, @Nullable Revision before, Differences specs) {
     Revision last = line.revision();
     Series series = line.series();
+    if (line.before() == null && (series == null ? last.number() : series.first()) > 1) {
+      return "the archive has the differences";
+    }
     if (series == null || before == null) {
       return last.changed(before, specs);
     }

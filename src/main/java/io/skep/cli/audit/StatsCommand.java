@@ -3,6 +3,7 @@ package io.skep.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.PastMoment;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
@@ -73,7 +74,9 @@ public final class StatsCommand implements Callable<Integer> {
       String horizon = answer.path("horizon").asText();
       if (!apiClientOptions.json && !horizon.isEmpty()) {
         PrintWriter err = spec.commandLine().getErr();
-        err.println("The retention has removed the history before " + Moment.whole(horizon) + ".");
+        err.printf(
+            "The retention has %s the history before %s.%n",
+            ArchiveEnd.of(apiClient).isPresent() ? "archived" : "removed", Moment.whole(horizon));
         err.flush();
       }
       if (apiClientOptions.json) {

@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.deploy.RolloutOptions;
@@ -79,7 +80,12 @@ public final class UndoCommand implements Callable<Integer> {
 
   private int list(ApiClient apiClient) throws IOException {
     String since = Long.toString(System.currentTimeMillis() / 1000 - 24 * 3600);
-    String path = "/skep/v1/events?commands=true&told=true&since=" + since;
+    // What is in the archive cannot be taken back.
+    long after = ArchiveEnd.of(apiClient).map(ArchiveEnd::index).orElse(0L);
+    String path =
+        "/skep/v1/events?commands=true&told=true&since="
+            + since
+            + (after == 0 ? "" : "&after=" + after);
     UndoList list =
         new UndoList(unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since));
     try (Response response = apiClient.open(reveal.in(path))) {

@@ -3,6 +3,7 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
@@ -98,6 +99,8 @@ public final class RevisionsCommand implements Callable<Integer> {
       PrintWriter err = spec.commandLine().getErr();
       err.println("There are earlier revisions; list them with --before " + next + " or --all.");
       err.flush();
+    } else if (rows.isEmpty() || !rows.getFirst()[0].matches("1(-.*)?")) {
+      ArchiveEnd.of(pages.apiClient()).ifPresent(end -> end.note(spec.commandLine().getErr()));
     }
   }
 
