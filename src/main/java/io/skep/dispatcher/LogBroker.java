@@ -92,7 +92,7 @@ public final class LogBroker implements TaskLogs {
     if (isDown(node)) {
       missing(id);
     } else {
-      tell(node, new Frame.Logs(id, task, options))
+      tell(node, new Frame.Logs(id, task, options, true))
           .whenComplete(
               (there, why) -> {
                 if (why != null || !there) {

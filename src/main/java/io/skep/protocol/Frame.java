@@ -298,8 +298,17 @@ public sealed interface Frame {
    */
   record Clock(NodeId node, String name, long seconds) {}
 
-  /** From the manager: send the log of this task to the control port, under this id. */
-  record Logs(String id, TaskId task, LogOptions options) implements Frame {}
+  /**
+   * From the manager: send the log of this task to the control port, under this id.
+   *
+   * @param deflate whether the manager reads {@linkplain LogProtocol#deflated deflated} pieces
+   */
+  record Logs(
+      String id,
+      TaskId task,
+      LogOptions options,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deflate)
+      implements Frame {}
 
   /** From the manager: stop sending this log. */
   record LogsEnd(String id) implements Frame {}

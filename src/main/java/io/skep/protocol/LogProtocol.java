@@ -1,16 +1,23 @@
 package io.skep.protocol;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.zip.Deflater;
+import java.util.zip.InflaterInputStream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The format of a task's log between nodes. Each piece consists of its kind (0 keepalive, 1 stdout,
- * 2 stderr, 3 end), the time as seconds and nanoseconds, the length, and the data. The end contains
- * an error message or nothing; if it is missing, the log was cut off.
+ * 2 stderr, 3 end, 4 other pieces in zlib's format), the time as seconds and nanoseconds, the
+ * length, and the data. The end contains an error message or nothing; if it is missing, the log was
+ * cut off.
  */
 public final class LogProtocol {
   private static final int HEAD = 1 + 8 + 4 + 4;
@@ -20,6 +27,12 @@ public final class LogProtocol {
   private static final byte STDOUT = 1;
   private static final byte STDERR = 2;
   private static final byte END = 3;
+  private static final byte DEFLATED = 4;
+
+  /** Only bulk is deflated, so that the size of a packet says little about a single line. */
+  private static final int LEAST_DEFLATED = 8 << 10;
+
+  private static final int MOST_DEFLATED = 256 << 10;
 
   private LogProtocol() {}
 
@@ -38,6 +51,36 @@ public final class LogProtocol {
   public static ByteString end(@Nullable String error) {
     byte[] text = (error == null ? "" : error).getBytes(StandardCharsets.UTF_8);
     return piece(END, Instant.EPOCH, text);
+  }
+
+  /**
+   * Returns whole pieces as one, if that is shorter. Text is deflated faster than it is encrypted.
+   */
+  public static ByteString deflated(ByteString pieces) {
+    if (pieces.size() < LEAST_DEFLATED || pieces.size() > MOST_DEFLATED) {
+      return pieces;
+    }
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+      deflater.setInput(pieces.toArrayUnsafe());
+      deflater.finish();
+      byte[] shorter = new byte[pieces.size() - HEAD];
+      int size = deflater.deflate(shorter);
+      return deflater.finished()
+          ? piece(DEFLATED, Instant.EPOCH, Arrays.copyOf(shorter, size))
+          : pieces;
+    }
+  }
+
+  private static ByteString inflated(byte[] data) {
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(data))) {
+      byte[] pieces = in.readNBytes(MOST_DEFLATED);
+      if (in.read() >= 0) {
+        throw new IOException("more than " + MOST_DEFLATED + " bytes");
+      }
+      return ByteString.fromArrayUnsafe(pieces);
+    } catch (IOException e) {
+      throw new FrameException("invalid deflated piece of a log: " + e.getMessage());
+    }
   }
 
   private static ByteString piece(byte kind, Instant time, byte[] data) {
@@ -79,8 +122,12 @@ public final class LogProtocol {
       if (rest.size() < wanted) {
         return;
       }
-      ByteString all = rest.compact();
       wanted = HEAD;
+      rest = read(rest.compact(), DEFLATED).compact();
+    }
+
+    /** Takes the whole pieces, which may be up to a kind, and returns what is left. */
+    private ByteString read(ByteString all, byte highest) {
       int at = 0;
       while (all.size() - at >= HEAD) {
         ByteBuffer head = all.slice(at, at + HEAD).asByteBuffer();
@@ -88,7 +135,7 @@ public final class LogProtocol {
         long seconds = head.getLong();
         int nanos = head.getInt();
         int size = head.getInt();
-        if (kind < NOTHING || kind > END || size < 0 || size > LARGEST) {
+        if (kind < NOTHING || kind > highest || size < 0 || size > LARGEST) {
           throw new FrameException(
               "invalid piece of a log: kind %d, %d bytes".formatted(kind, size));
         }
@@ -104,11 +151,15 @@ public final class LogProtocol {
         take(kind, seconds, nanos, data);
         at += HEAD + size;
       }
-      rest = all.drop(at).compact();
+      return all.drop(at);
     }
 
     private void take(byte kind, long seconds, int nanos, byte[] data) {
-      if (kind == END) {
+      if (kind == DEFLATED) {
+        if (read(inflated(data), END).nonEmpty()) {
+          throw new FrameException("invalid deflated piece of a log: it ends within a line");
+        }
+      } else if (kind == END) {
         ended = true;
         error = data.length == 0 ? null : new String(data, StandardCharsets.UTF_8);
       } else if (kind != NOTHING) {

@@ -69,7 +69,10 @@ final class FrameCodecTest {
         new Frame.Managers(3, null, null, List.of()),
         new Frame.Role("worker"),
         new Frame.Logs(
-            "l1", new TaskId("t1"), new LogOptions(true, false, true, Instant.EPOCH, null, -1)),
+            "l1",
+            new TaskId("t1"),
+            new LogOptions(true, false, true, Instant.EPOCH, null, -1),
+            false),
         new Frame.LogsEnd("l1"),
         new Frame.Register(Tasks.NODE, DESCRIPTION, List.of(new TaskId("t1"))),
         new Frame.Heartbeat(true, Instant.ofEpochMilli(1_700_000_000_123L)),

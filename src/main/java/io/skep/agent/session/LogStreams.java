@@ -62,7 +62,9 @@ final class LogStreams {
         .logs(
             manager,
             wanted.id(),
-            Source.fromPublisher(queue.second()).keepAlive(QUIET, LogProtocol::nothing))
+            Source.fromPublisher(queue.second())
+                .map(batch -> wanted.deflate() ? LogProtocol.deflated(batch) : batch)
+                .keepAlive(QUIET, LogProtocol::nothing))
         .whenComplete(
             (done, why) -> {
               if (why != null) {

@@ -54,7 +54,7 @@ public final class LogQueryTarget implements FuzzTarget {
             headers,
             ByteString.emptyByteString());
     try {
-      Frame order = new Frame.Logs("l1", new TaskId("t1"), LogQuery.of(request).options());
+      Frame order = new Frame.Logs("l1", new TaskId("t1"), LogQuery.of(request).options(), true);
       requireEqual(
           FrameCodec.decode(FrameCodec.encode(order)),
           Optional.of(order),
