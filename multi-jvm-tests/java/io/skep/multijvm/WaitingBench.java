@@ -20,6 +20,15 @@ import org.awaitility.Awaitility;
 public final class WaitingBench {
   private static final int ROUNDS = 5;
   private static final int LINES = 30_000;
+
+  /** Prints lines of about 100 bytes, which compress no better than those of a web server. */
+  private static final String ACCESS_LOG =
+      """
+      BEGIN { for (i = 0; i < %d; i++) printf \
+      "10.0.%%d.%%d - - [01/Jan/2027:10:%%02d:%%02d +0000] GET /shop/items/%%08x?page=%%04d HTTP/1.1 200 %%05d\\n", \
+      rand() * 255, rand() * 255, i / 600, i / 10 %% 60, rand() * 2e9, rand() * 99, rand() * 99999 }"""
+          .formatted(LINES);
+
   private static final int THREADS_A_CORE = 8;
   private static final Duration BOOTED = Duration.ofSeconds(3);
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -109,8 +118,7 @@ public final class WaitingBench {
         "busybox",
         "sh",
         "-c",
-        "head -c 100000000 /dev/zero >/big; yes %s | head -n %d; sleep 10000"
-            .formatted("x".repeat(99), LINES));
+        "head -c 100000000 /dev/zero >/big; awk '%s'; sleep 10000".formatted(ACCESS_LOG));
     String container = worker.host().docker().ok("ps", "--quiet", "--filter=name=big");
     String there = "docker -H " + worker.host().engineUri();
     String here = "docker -H " + manager.api();
