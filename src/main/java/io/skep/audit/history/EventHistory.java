@@ -77,7 +77,7 @@ public final class EventHistory implements StoredEvents {
 
   /** Returns the view before the event with this index, restored from the nearest snapshot. */
   public SwarmView before(LiveView live, long index) {
-    return live.at(index - 1, after -> after(after, PAGE));
+    return live.at(index - 1, after -> after(after, Math.clamp(index - 1 - after, 1, PAGE)));
   }
 
   @Override
