@@ -7,6 +7,7 @@ import io.skep.model.spec.node.NodeRole;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
+import io.skep.raft.ratis.PeerTls;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import io.skep.transport.JoinClient;
@@ -31,9 +32,9 @@ final class PendingJoin {
   static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
 
   /** The client of an admitted node waits this much longer, as a busy host starts slowly. */
-  private static final Duration STARTING = Duration.ofSeconds(40);
+  private static final Duration STARTING = Duration.ofSeconds(70);
 
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL = Duration.ofMillis(5);
 
   private final NodeEnrollment nodeEnrollment;
   private final DaemonOptions options;
@@ -172,6 +173,9 @@ final class PendingJoin {
 
   /** Stores the new credentials and starts the node. */
   SwarmNode settle(JoinedNode joinedNode, NodeDependencies around) throws IOException {
+    if (NodeRole.MANAGER.is(joinedNode.grant().role())) {
+      PeerTls.prepare();
+    }
     SwarmState state = nodeEnrollment.keep(joinedNode, around.folder());
     NodeKeys nodeKeys = NodeKeys.open(around.folder());
     if (state.role() == NodeRole.MANAGER) {

@@ -2,6 +2,7 @@ package io.skep.raft.ratis;
 
 import io.skep.raft.TransportSecurity;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.conf.Parameters;
@@ -25,7 +26,33 @@ public final class PeerTls {
   private static final Logger BROKEN_CONNECTIONS =
       Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
+  private static final CompletableFuture<Void> LOADING = new CompletableFuture<>();
+
+  private static final CompletableFuture<Void> LOADED =
+      LOADING.thenRunAsync(
+          PeerTls::load, work -> Thread.ofPlatform().daemon().name("skep-tls").start(work));
+
   private PeerTls() {}
+
+  /** Begins to load the libraries for TLS, which takes as long as the rest of a journal's start. */
+  public static void prepare() {
+    BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
+    LOADING.complete(null);
+  }
+
+  private static void load() {
+    for (String name :
+        List.of(
+            "netty.handler.ssl.JdkSslServerContext",
+            "grpc.netty.NettyServerBuilder",
+            "grpc.netty.GrpcSslContexts")) {
+      try {
+        Class.forName("org.apache.ratis.thirdparty.io." + name);
+      } catch (ClassNotFoundException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
 
   public static void secure(
       Parameters parameters,
@@ -33,7 +60,8 @@ public final class PeerTls {
       TransportSecurity security,
       LeaderConnections lines,
       RequestGuard guard) {
-    BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
+    prepare();
+    LOADED.join(); // Two threads that initialize the same classes could wait for each other.
     var builder = GrpcTlsConfig.newBuilder();
     builder
         .setKeyManager(security.keyManager())

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class PendingJoinTest {
   @ParameterizedTest
-  @CsvSource({"false, 20", "true, 60"})
+  @CsvSource({"false, 20", "true, 90"})
   void theClientOfAnAdmittedNodeWaitsForItsStart(boolean isAdmitted, long seconds) {
     List<Duration> waits = new ArrayList<>();
     CompletableFuture<Void> joined = new CompletableFuture<>();
