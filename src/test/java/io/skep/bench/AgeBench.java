@@ -127,11 +127,13 @@ public final class AgeBench {
     Directories.delete(JournalPlace.folder(dir.resolve("m1/swarm")).resolve("views"));
     timed("The same without checkpoints, s", () -> awaitWrite(start(1)));
     ScaleManager first = running.get(1);
-    for (String name : List.of("web7", "oldest", "web8", "web9")) {
-      timed(
-          "`skep why` of " + (name.equals("oldest") ? "the oldest" : "a failing") + " service, s",
-          () -> first.api().send("GET", "/skep/v1/why/service/" + name + "?told=true", ""));
-    }
+    timed(
+        "`skep why` of each service, s",
+        () -> {
+          for (String name : first.api().json("GET", "/services", "").findValuesAsText("ID")) {
+            first.api().send("GET", "/skep/v1/why/service/" + name + "?told=true", "");
+          }
+        });
     timed(
         "Backup, s",
         () -> first.skep("backup", dir + "/backup", "-R", "" + archive.recipients()).orThrow());
@@ -139,8 +141,14 @@ public final class AgeBench {
     note("Data directory, MB", (double) first.diskMegabytes());
     for (int number = 2; number <= 3; number++) {
       ScaleManager next = start(number);
-      timed("A new manager's first vote, s", () -> join(next, first));
+      timed("A new manager votes and has read the log, s", () -> join(next, first));
       awaitWrite(next);
+      // A manager votes before it has read the log, and would then be slow to take over.
+      double written = first.metric("skep_view_index");
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> next.metric("skep_view_index") >= written);
     }
     running.remove(1).close();
     timed("Failover until the next write, s", () -> awaitWrite(running.get(2)));
