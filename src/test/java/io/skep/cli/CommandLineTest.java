@@ -119,7 +119,9 @@ final class CommandLineTest {
     Said said = run("log", "--json", "--service", "a b", "--since", "2026-02-01T10:00:00Z");
     assertThat(said.out()).isEqualTo(EVENT + "\n");
     assertThat(asked)
-        .containsExactly("/skep/v1/events?after=0&service=a%20b&since=2026-02-01T10%3A00%3A00Z");
+        .containsExactly(
+            "/skep/v1/retention",
+            "/skep/v1/events?after=0&service=a%20b&since=2026-02-01T10%3A00%3A00Z");
   }
 
   @Test
@@ -130,7 +132,7 @@ final class CommandLineTest {
     answers.put("/skep/v1/events", new Answer(200, "id: 7\ndata: " + told + "\n\n"));
     assertThat(run("log").out())
         .matches("      7  2026-03-0. ..:00:00  dispatcher {8}node m1 {23}ready -> down\n");
-    assertThat(asked).containsExactly("/skep/v1/events?after=0&told=true");
+    assertThat(asked).containsExactly("/skep/v1/retention", "/skep/v1/events?after=0&told=true");
   }
 
   @Test
