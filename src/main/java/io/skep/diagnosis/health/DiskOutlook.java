@@ -29,8 +29,8 @@ public record DiskOutlook(
             .map(age -> (long) (growth.bytesPerSecond() * age.toSeconds()))
             .stream();
     return Stream.concat(retention.liveBytes().stream(), byAge)
-        .min(Long::compare)
-        .filter(limit -> stored.isPresent() && holds(limit * OVERDUE + SLACK - stored.getAsLong()));
+        .filter(limit -> stored.isPresent() && holds(limit * OVERDUE + SLACK - stored.getAsLong()))
+        .min(Long::compare);
   }
 
   /** An archive that has stopped must become overdue before the disk is full. */

@@ -51,6 +51,8 @@ final class LogChecksTest {
   void onlyAnArchiveThatKeepsUpAndFitsBoundsTheLog() {
     assertThat(outlook(200 << 20, 1L << 30, "archive = /a").fullIn()).isEmpty();
     assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isEmpty();
+    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 1h, size = 256 MiB").fullIn())
+        .isEmpty();
     assertThat(outlook(900 << 20, 1L << 30, "archive = /a").fullIn()).isPresent();
     assertThat(outlook(900 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isPresent();
     assertThat(outlook(300 << 20, 50 << 20, "archive = /a").fullIn()).isPresent();
