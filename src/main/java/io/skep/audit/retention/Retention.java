@@ -132,6 +132,8 @@ public final class Retention {
         cause instanceof AccessDeniedException
             ? cause.getMessage() + ": Permission denied"
             : String.valueOf(cause.getMessage());
+    // Each attempt writes a file of another name, which would make it a new obstacle.
+    words = words.replaceAll("/[^/ ]*\\.age\\.[0-9a-f-]{36}\\.new", "");
     if (words.equals("No space left on device")) {
       return settings.archive().map(archive -> archive.directory() + ": ").orElse("") + words;
     }
