@@ -204,6 +204,14 @@ final class ArchiveTest {
                 swarms.offline("verify").err()))
         .allMatch(words -> words.contains(real.name()) && words.contains("of another history"));
     Files.delete(copy);
+
+    Piece oldest = swarms.pieces().getFirst();
+    Piece rival = new Piece(1, oldest.last(), oldest.time().plusSeconds(1), "00000000");
+    Files.copy(first, swarms.archive.resolve(rival.name()));
+    Ran followed = swarms.offline("log", "--until", "3");
+    assertThat(followed.orThrow()).hasLineCount(3);
+    assertThat(followed.err()).contains("up to " + rival.name());
+    Files.delete(swarms.archive.resolve(rival.name()));
   }
 
   private void missingAndDamagedPiecesAreNamed() throws IOException {

@@ -1,6 +1,7 @@
 package io.skep.audit.archive;
 
 import com.exceptionfactory.jagged.PayloadException;
+import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ForgedException;
 import io.skep.files.AgeStreams;
 import io.skep.files.Directories;
@@ -59,10 +60,26 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     List<Piece> chain = new ArrayList<>();
     for (Optional<Piece> next = pieces.stream().max(NEWEST);
         next.isPresent();
-        next = before(next.get().first())) {
+        next = previous(next.get())) {
       chain.add(next.get());
     }
     return chain.reversed();
+  }
+
+  /**
+   * If several pieces end right before one, only its first line says which of them it continues.
+   */
+  private Optional<Piece> previous(Piece next) {
+    if (pieces.stream().filter(piece -> piece.last() + 1 == next.first()).count() < 2) {
+      return before(next.first());
+    }
+    try {
+      return Piece.named(read(next, ExportVerifier::startOf).piece())
+          .filter(piece -> piece.last() < next.first())
+          .or(() -> before(next.first()));
+    } catch (ForgedException _) {
+      return before(next.first()); // Whoever reads that piece is told what is wrong with it.
+    }
   }
 
   /** Returns the pieces that are not in the {@link #chain}, as they overlap it. */

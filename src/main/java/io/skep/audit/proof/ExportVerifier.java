@@ -117,6 +117,11 @@ public final class ExportVerifier {
     return new ExportStart(CompactRange.of(after, peaks), head.path("previous").asText());
   }
 
+  /** Reads where an export begins, without verifying anything. */
+  public static ExportStart startOf(InputStream file) throws IOException, ForgedException {
+    return new ExportVerifier(file).start;
+  }
+
   /** Reads the checkpoint of an export, without verifying anything. */
   public static SignedNote checkpoint(InputStream file) throws IOException, ForgedException {
     return new ExportVerifier(file).note;
