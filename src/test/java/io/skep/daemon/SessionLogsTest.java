@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,18 +63,20 @@ final class SessionLogsTest extends SessionBench {
     assertThat(lines.lines).hasSize(500).startsWith("STDOUT line 0\n", "STDERR line 1\n");
   }
 
-  /** Writes lines without end, as fast as possible. */
+  /** Writes lines without end. They do not deflate, so their number shows what is buffered. */
   private static final class Chatter implements TaskLogs {
     final AtomicLong written = new AtomicLong();
     volatile boolean closed;
 
     @Override
     public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
-      byte[] line = new byte[1_000];
+      Random random = new Random(1);
       Thread.ofVirtual()
           .start(
               () -> {
                 while (!closed) {
+                  byte[] line = new byte[1_000];
+                  random.nextBytes(line);
                   sink.line(new LogLine(LogLine.Stream.STDOUT, Instant.EPOCH, line));
                   written.incrementAndGet();
                 }
