@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
  * on other threads, so that their callbacks do not delay the log.
  */
 public final class LiveView {
-  /** The initial distance between two snapshots, in events; applying that many takes some 20 ms. */
+  /** The least distance between two snapshots, in events; applying that many takes some 20 ms. */
   private static final long MILESTONE = 1_000;
 
   private static final int MILESTONES = 64;

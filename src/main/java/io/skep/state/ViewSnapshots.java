@@ -10,13 +10,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Keeps snapshots of the view at regular distances in the log, so that an earlier view can be
- * restored by applying only a few events.
+ * Keeps snapshots of the view, so that an earlier view can be restored by applying only a few
+ * events. Most questions are about the recent past, so their distance grows with their age.
  *
  * <p>A snapshot shares all unchanged data with the current view. In the worst case nothing is
- * shared, so there are limits both for the number of snapshots and for the tasks in them. If either
- * is exceeded, every other snapshot is dropped and the distance doubles. An archive has views from
- * before the start of this process, and more of them. Thread-safe.
+ * shared, so there are limits both for the number of snapshots and for the tasks in them. An
+ * archive has views from before the start of this process, and more of them. Thread-safe.
  */
 final class ViewSnapshots {
   private record Kept(Instant time, SwarmView view) {}
@@ -35,14 +34,14 @@ final class ViewSnapshots {
   private final ViewArchive archive;
   private final int mostViews;
   private final long mostTasks;
-  private long distance;
+  private final long distance;
   private long next;
   private Instant latest;
 
   /**
    * Creates it without snapshots in memory.
    *
-   * @param distance the initial number of events between two snapshots
+   * @param distance the number of events between the newest snapshots
    * @param mostViews the maximum number of snapshots
    * @param mostTasks the maximum number of tasks in all snapshots
    */
@@ -68,9 +67,10 @@ final class ViewSnapshots {
     if (view.index() < next) {
       return;
     }
+    kept.removeIf(one -> one.view().index() < view.horizon().index());
     kept.add(new Kept(latest, view));
     while (kept.size() > mostViews || tasks() > mostTasks) {
-      thin();
+      kept.remove(leastNeeded(view.index()));
     }
     next = view.index() + distance;
   }
@@ -79,12 +79,18 @@ final class ViewSnapshots {
     return kept.stream().mapToLong(one -> one.view().tasks().size()).sum();
   }
 
-  private void thin() {
-    List<Kept> rest =
-        IntStream.range(0, kept.size()).filter(i -> i % 2 == 1).mapToObj(kept::get).toList();
-    kept.clear();
-    kept.addAll(rest);
-    distance *= 2;
+  /** Returns the place of the snapshot that leaves the smallest gap for its age. */
+  private int leastNeeded(long now) {
+    return IntStream.range(1, kept.size() - 1)
+        .boxed()
+        .min(
+            Comparator.comparingDouble(
+                at -> (double) (index(at + 1) - index(at - 1)) / (now - index(at))))
+        .orElse(0);
+  }
+
+  private long index(int at) {
+    return kept.get(at).view().index();
   }
 
   /** Keeps a view that was restored, in place of the one that was kept for the longest time. */

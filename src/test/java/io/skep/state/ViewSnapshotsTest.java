@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots have regular distances, are limited in number and size, and never change. */
+/** Snapshots are densest in the recent past, are limited in number and size, and never change. */
 final class ViewSnapshotsTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final TaskSpec SPEC =
@@ -65,13 +65,26 @@ final class ViewSnapshotsTest {
   }
 
   @Test
-  void howeverLongTheLogIsTheViewsStayFewAndTheirDistancesEven() {
-    ViewSnapshots viewSnapshots = new ViewSnapshots(ViewArchive.NONE, 1, 8, Long.MAX_VALUE);
-    pass(viewSnapshots, 1000);
-    assertThat(viewSnapshots.size()).isBetween(4, 8);
-    for (long index = 128; index <= 1000; index++) {
-      assertThat(index - viewSnapshots.before(index, at(1000)).index()).isLessThan(256);
+  void howeverLongTheLogIsTheViewsAreAsManyAndTheRecentPastIsNear() {
+    ViewSnapshots viewSnapshots = new ViewSnapshots(ViewArchive.NONE, 1, 32, Long.MAX_VALUE);
+    for (int events : new int[] {100, 900, 9_000}) {
+      pass(viewSnapshots, events);
+      assertThat(viewSnapshots.size()).isEqualTo(32);
+      for (long index = 1; index <= view.index(); index++) {
+        assertThat(index - viewSnapshots.before(index).index())
+            .isLessThanOrEqualTo(view.index() - index);
+      }
     }
+  }
+
+  @Test
+  void viewsFromBeforeTheHorizonAreDropped() {
+    ViewSnapshots viewSnapshots = new ViewSnapshots(ViewArchive.NONE, 10, 100, Long.MAX_VALUE);
+    pass(viewSnapshots, 95);
+    view = view.withHorizon(95, new Horizon(80, at(80), 0, false, 80));
+    pass(viewSnapshots, 5);
+    assertThat(viewSnapshots.size()).isEqualTo(3);
+    assertThat(viewSnapshots.before(85).index()).isEqualTo(80);
   }
 
   @Test
