@@ -35,6 +35,9 @@ public final class SwarmClock implements InstantSource {
   /** How far apart two events must arrive to show that they are fresh. */
   private static final long FRESH_APART = 2_000;
 
+  /** Events before so many others are old, even if they are read as fast as they were written. */
+  private static final long MOST_UNREAD = 1_000;
+
   private static final int ARRIVALS = 16;
 
   /** For how long after a step a command may still arrive with a time from before it. */
@@ -88,15 +91,19 @@ public final class SwarmClock implements InstantSource {
     return wall.instant();
   }
 
-  /** Learns the steady time from events that have just arrived. */
-  public synchronized void observe(List<LoggedEvent> events) {
+  /**
+   * Learns the steady time from events that have just arrived.
+   *
+   * @param length the index of the last event in this manager's log
+   */
+  public synchronized void observe(List<LoggedEvent> events, long length) {
     Meta last =
         events.reversed().stream()
             .filter(ClockShift::hasClock)
             .map(event -> event.recorded().meta())
             .findFirst()
             .orElse(null);
-    if (leads || last == null) {
+    if (leads || last == null || length - events.getLast().index() > MOST_UNREAD) {
       return;
     }
     long now = monotonic();

@@ -117,7 +117,7 @@ final class SwarmClockTest {
     Host other = new Host(9);
     other.ahead = Duration.ofSeconds(ahead);
     SwarmClock follower = other.start();
-    live.listen((_, events) -> follower.observe(events));
+    live.listen((_, events) -> follower.observe(events, log.size()));
     join(leader);
     pass(3);
     NodeId last = join(leader);
@@ -138,13 +138,29 @@ final class SwarmClockTest {
     for (int late : new int[] {3, 0, 2, 1}) {
       join(leader);
       pass(late);
-      follower.observe(List.of(log.last()));
+      follower.observe(List.of(log.last()), log.size());
       pass(3);
     }
     NodeId last = join(leader);
     pass(10);
     follower.lead(live.current());
     assertThat(age(follower, last)).isEqualTo(10);
+  }
+
+  @Test
+  void aBurstThatIsReadAsFastAsItWasWrittenTeachesNothing() {
+    SwarmClock leader = new Host(1).lead();
+    join(leader);
+    pass(3);
+    NodeId last = join(leader);
+    pass(600);
+    SwarmClock restarted = new Host(9).start();
+    for (var event : log.log()) {
+      restarted.observe(List.of(event), 100_000);
+      pass(3);
+    }
+    restarted.lead(live.current());
+    assertThat(age(restarted, last)).isEqualTo(606);
   }
 
   @Test
@@ -156,7 +172,7 @@ final class SwarmClockTest {
     pass(600);
     SwarmClock follower = new Host(9).start();
     for (var event : log.log()) {
-      follower.observe(List.of(event));
+      follower.observe(List.of(event), log.size());
       pass(3);
     }
     follower.lead(live.current());

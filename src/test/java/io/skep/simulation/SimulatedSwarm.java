@@ -103,7 +103,7 @@ final class SimulatedSwarm {
   }
 
   private void watch(SwarmView view, List<LoggedEvent> events) {
-    swarmClocks.forEach(each -> each.observe(events));
+    swarmClocks.forEach(each -> each.observe(events, view.index()));
     SwarmView before = ClockShift.to(seen, view.clockOffset());
     seen = view;
     for (LoggedEvent event : events) {

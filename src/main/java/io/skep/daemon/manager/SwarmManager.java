@@ -117,7 +117,7 @@ public final class SwarmManager implements AutoCloseable {
             "the swarm",
             journal,
             checkpoints,
-            this::follow,
+            events -> follow(events, journal.log().lastIndex()),
             view -> leader.forTerms(journal, clock, box, () -> gossip.missing(view.current())));
     nodeDisconnector.begin(system.view().current().removedNodes());
     ActorRef<SessionServer.Message> gate =
@@ -187,8 +187,8 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** Handles new events before the view does: keys are destroyed and connections closed first. */
-  private void follow(List<LoggedEvent> events) {
-    clock.observe(events);
+  private void follow(List<LoggedEvent> events, long length) {
+    clock.observe(events, length);
     box.follow(events);
     nodeDisconnector.follow(events);
   }
