@@ -78,6 +78,9 @@ public interface Managers {
    */
   CompletionStage<Void> remove(String id);
 
+  /** The candidates for the next leader, the best first. Only the leader knows them. */
+  List<Manager> successors();
+
   /**
    * Transfers leadership to a manager that is up to date. Completes at once if it is already the
    * leader.

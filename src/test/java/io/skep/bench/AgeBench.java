@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.files.Directories;
 import io.skep.node.JournalPlace;
+import io.skep.node.SwarmState;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -124,7 +126,7 @@ public final class AgeBench {
     Ran.of(PATIENCE, List.of("cp", "-a", dir + "/aged", dir + "/m1")).orThrow();
     timed("Restart until the first write, s", () -> awaitWrite(start(1)));
     stop();
-    Directories.delete(JournalPlace.folder(dir.resolve("m1/swarm")).resolve("views"));
+    deleteCheckpoints(1);
     timed("The same without checkpoints, s", () -> awaitWrite(start(1)));
     ScaleManager first = running.get(1);
     timed(
@@ -141,18 +143,54 @@ public final class AgeBench {
     note("Data directory, MB", (double) first.diskMegabytes());
     for (int number = 2; number <= 3; number++) {
       ScaleManager next = start(number);
-      timed("A new manager votes and has read the log, s", () -> join(next, first));
+      timed(
+          "A new manager votes and has read the log, s",
+          () -> {
+            join(next, first);
+            awaitRead(next, first);
+          });
       awaitWrite(next);
-      // A manager votes before it has read the log, and would then be slow to take over.
-      double written = first.metric("skep_view_index");
-      await()
-          .atMost(PATIENCE)
-          .ignoreExceptions()
-          .until(() -> next.metric("skep_view_index") >= written);
     }
     running.remove(1).close();
     timed("Failover until the next write, s", () -> awaitWrite(running.get(2)));
+    failOverToReader();
     stop();
+  }
+
+  /** The follower with the lowest id stands for election first, so that one has to read its log. */
+  private void failOverToReader() throws Exception {
+    awaitRead(start(1), running.get(2));
+    int leader = running.get(2).leads() ? 2 : running.get(3).leads() ? 3 : 1;
+    List<Integer> followers =
+        running.keySet().stream()
+            .filter(number -> number != leader)
+            .sorted(
+                Comparator.comparing(
+                    number -> SwarmState.read(swarm(number)).orElseThrow().nodeId()))
+            .toList();
+    running.remove(followers.getFirst()).close();
+    deleteCheckpoints(followers.getFirst());
+    start(followers.getFirst());
+    running.remove(leader).close();
+    timed(
+        "The same beside a manager that still reads the log, s",
+        () -> awaitWrite(running.get(followers.getLast())));
+  }
+
+  private Path swarm(int number) {
+    return dir.resolve("m" + number + "/swarm");
+  }
+
+  private void deleteCheckpoints(int number) throws IOException {
+    Directories.delete(JournalPlace.folder(swarm(number)).resolve("views"));
+  }
+
+  private static void awaitRead(ScaleManager manager, ScaleManager ahead) throws IOException {
+    double written = ahead.metric("skep_view_index");
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> manager.metric("skep_view_index") >= written);
   }
 
   /** The join goes on in the background if it takes long. */

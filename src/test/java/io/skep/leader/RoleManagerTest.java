@@ -162,6 +162,11 @@ final class RoleManagerTest {
     }
 
     @Override
+    public List<Manager> successors() {
+      return List.of();
+    }
+
+    @Override
     public CompletionStage<Void> handOver() {
       return CompletableFuture.completedStage(null);
     }

@@ -9,6 +9,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.DutyStatus;
+import io.skep.leader.LaggingLeader;
 import io.skep.leader.Leader;
 import io.skep.leader.LeaderCommands;
 import io.skep.leader.RunningDuties;
@@ -136,10 +137,26 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   private final class Announcer implements LeadershipListener {
+    private final LaggingLeader lagging = new LaggingLeader();
+
     @Override
     public void ready(long term) {
       LOG.info("leads {} in term {}", swarm, term);
       leader.tell(new Leader.Lead(term));
+      long unread = length() - Math.max(view.current().index(), journal.log().archived());
+      lagging.elected(unread, managers.successors()).ifPresent(other -> passOn(other, unread));
+    }
+
+    private void passOn(String other, long unread) {
+      LOG.info("has {} events left to read, and hands leadership to {}", unread, other);
+      var _ =
+          managers
+              .transferLeadership(other)
+              .exceptionally(
+                  failure -> {
+                    LOG.info("{} has not taken the leadership: {}", other, failure.getMessage());
+                    return null;
+                  });
     }
 
     @Override

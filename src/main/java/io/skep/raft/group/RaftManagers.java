@@ -207,8 +207,8 @@ public final class RaftManagers implements Managers, AutoCloseable {
     }
   }
 
-  /** The candidates for the next leader, the best first. */
-  private List<Manager> successors() {
+  @Override
+  public List<Manager> successors() {
     return peerReachability.longestFirst(reading(List.of(), peerActivity::answering));
   }
 
