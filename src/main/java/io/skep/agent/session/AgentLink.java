@@ -184,7 +184,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       // The manager that this node is connected to is not the leader.
       drop(leader.get() + " leads");
     }
-    if (!leads && manager == null && leader.filter(standby::has).isPresent()) {
+    // The pause spreads the calls of agents that have lost the same manager.
+    if (!leads && manager == null && (attempt == 0 || leader.filter(standby::has).isPresent())) {
       timers.cancel(Timer.RETRY);
       return call();
     }
