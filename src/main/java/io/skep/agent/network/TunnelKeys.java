@@ -6,6 +6,12 @@ import io.skep.agent.netlink.Netlink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Key;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -18,6 +24,10 @@ import java.util.List;
  * @param missing what the node lacks to encrypt; empty if nothing
  */
 record TunnelKeys(String secret, String open, String missing) {
+  private static final String NO_DEVICE =
+      "this node lacks WireGuard in its kernel, or wireguard-go and /dev/net/tun";
+  private static final int KEY_BYTES = 32;
+
   private static final String FIND =
       """
       key=$(wg show DEVICE private-key 2>/dev/null)
@@ -32,12 +42,14 @@ record TunnelKeys(String secret, String open, String missing) {
     if (!Requirements.isInstalled("wg")) {
       return without("this node lacks the program wg (Debian: wireguard-tools)");
     }
-    try {
-      List<String> keys =
-          canMakeDevice() ? new Shell().run(FIND).text().lines().toList() : List.of();
+    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+      if (Links.read(kernel).named(Tunnel.DEVICE).isEmpty()) {
+        return canMakeDevice(kernel) ? generate() : without(NO_DEVICE);
+      }
+      List<String> keys = new Shell().run(FIND).text().lines().toList();
       return keys.size() == 2
           ? new TunnelKeys(keys.getFirst(), keys.getLast(), "")
-          : without("this node lacks WireGuard in its kernel, or wireguard-go and /dev/net/tun");
+          : without(NO_DEVICE);
     } catch (IOException e) {
       return without("this node cannot look for WireGuard: " + e.getMessage());
     } catch (InterruptedException e) {
@@ -46,15 +58,27 @@ record TunnelKeys(String secret, String open, String missing) {
     }
   }
 
-  private static boolean canMakeDevice() throws IOException {
-    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
-      if (Links.read(kernel).named(Tunnel.DEVICE).isPresent()) {
-        return true;
-      }
-      if (TunnelAlignment.addToKernel(kernel)) {
-        kernel.remove(LinkChanges.delete(Links.index(kernel, Tunnel.DEVICE)));
-        return true;
-      }
+  /** Makes new keys without the processes of {@code wg}, for which a join would wait. */
+  static TunnelKeys generate() {
+    try {
+      KeyPair pair = KeyPairGenerator.getInstance("X25519").generateKeyPair();
+      return new TunnelKeys(text(pair.getPrivate()), text(pair.getPublic()), "");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("X25519 is not available in this JDK", e);
+    }
+  }
+
+  /** Both encodings of RFC 8410 end with the key itself. */
+  private static String text(Key key) {
+    byte[] encoded = key.getEncoded();
+    return Base64.getEncoder()
+        .encodeToString(Arrays.copyOfRange(encoded, encoded.length - KEY_BYTES, encoded.length));
+  }
+
+  private static boolean canMakeDevice(Netlink kernel) throws IOException {
+    if (TunnelAlignment.addToKernel(kernel)) {
+      kernel.remove(LinkChanges.delete(Links.index(kernel, Tunnel.DEVICE)));
+      return true;
     }
     return Requirements.isInstalled("wireguard-go") && Files.exists(Path.of("/dev/net/tun"));
   }
