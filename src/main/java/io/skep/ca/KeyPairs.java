@@ -1,8 +1,10 @@
 package io.skep.ca;
 
+import io.skep.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -11,6 +13,9 @@ import java.security.Signature;
 final class KeyPairs {
   private static final byte[] PROBE = "skep".getBytes(StandardCharsets.US_ASCII);
 
+  /** A join checks the node's pair twice, and the root's pair is the same for every join. */
+  private static volatile byte[] lastMatch = new byte[0];
+
   private KeyPairs() {}
 
   /**
@@ -18,6 +23,12 @@ final class KeyPairs {
    * other.
    */
   static void require(PublicKey publicKey, PrivateKey key) {
+    MessageDigest digest = Sha256.newDigest();
+    digest.update(publicKey.getEncoded());
+    byte[] pair = digest.digest(key.getEncoded());
+    if (MessageDigest.isEqual(pair, lastMatch)) {
+      return;
+    }
     try {
       Signature signature = Signature.getInstance(algorithm(key));
       signature.initSign(key);
@@ -26,6 +37,7 @@ final class KeyPairs {
       signature.initVerify(publicKey);
       signature.update(PROBE);
       if (signature.verify(signed)) {
+        lastMatch = pair;
         return;
       }
     } catch (GeneralSecurityException e) {
