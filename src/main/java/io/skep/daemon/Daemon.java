@@ -225,8 +225,8 @@ public final class Daemon implements AutoCloseable {
             engineProxy,
             options.dataDir().resolve("practice")));
     started.push(() -> manager(host).ifPresent(SwarmManager::handOver));
-    if (host.membership().isEmpty() && options.settings().warmupWrites() > 0) {
-      JoinWarmup.begin(options.containers());
+    if (host.isUntouched() && options.settings().warmupWrites() > 0) {
+      started.push(JoinWarmup.begin(options.containers(), engineProxy, system, host::isUntouched));
     }
     StartupCaches.missing().ifPresent(started::push);
     LOG.info("listening on {}", options.hosts());

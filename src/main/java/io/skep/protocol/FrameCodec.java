@@ -153,15 +153,6 @@ public final class FrameCodec {
     };
   }
 
-  /** Builds the readers and writers of an agent's first frames before they are needed. */
-  public static void prepare() {
-    var _ = JSON.writerFor(Frame.Register.class);
-    for (Class<?> type :
-        List.of(Frame.Managers.class, Frame.Role.class, Assign.class, Frame.Networks.class)) {
-      var _ = JSON.readerFor(type);
-    }
-  }
-
   private static String beginning(String text) {
     return text.substring(0, Math.min(text.length(), 40));
   }

@@ -28,12 +28,6 @@ public final class ControlJson {
 
   private ControlJson() {}
 
-  /** Builds the reader and the writer of a type before they are needed. */
-  static void prepare(Class<?> type) {
-    var _ = MAPPER.readerFor(type);
-    var _ = MAPPER.writerFor(type);
-  }
-
   /** Serializes a value. */
   public static ByteString write(Object value) {
     try {

@@ -1,14 +1,12 @@
 package io.skep.transport;
 
 import io.skep.ca.CertificateRequest;
-import io.skep.ca.HandshakeWarmup;
 import io.skep.ca.IdentityProof;
 import io.skep.ca.JoinToken;
 import io.skep.ca.JoinTrust;
 import io.skep.ca.NodeCertificate;
 import io.skep.model.Failures;
 import io.skep.model.spec.node.NodeDescription;
-import io.skep.protocol.FrameCodec;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -18,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.pattern.Patterns;
@@ -228,15 +225,6 @@ public final class JoinClient {
         new NodeCertificate(request.key(), grant.chain(), grant.trust());
     JoinTrust.requireValid(grant.chain(), root);
     return new JoinedNode(grant, nodeCertificate);
-  }
-
-  /** Runs much of the code of a join, without a connection, so that a real one is quicker. */
-  public static void warmUp() throws SSLException {
-    HandshakeWarmup.run();
-    List.of(NodeJoinRequest.class, NodeJoinResponse.class, CertificatePolicy.class)
-        .forEach(ControlJson::prepare);
-    var _ = CallCodec.encode(HttpRequest.POST(JoinRoutes.JOIN), ControlJson.entity(""));
-    FrameCodec.prepare();
   }
 
   private ControlClient client(SSLContext tls) {

@@ -17,7 +17,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * the leader itself, because it is authenticated by its TLS certificate.
  */
 public final class JoinRoutes {
-  static final String CA = "/control/v1/ca";
+  /** The path of the root certificate. */
+  public static final String CA = "/control/v1/ca";
 
   /** The path at which a machine asks to join. */
   public static final String JOIN = "/control/v1/join";

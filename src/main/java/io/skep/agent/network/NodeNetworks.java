@@ -43,7 +43,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
   private final NodeId self;
   private final NetworkEngine engine;
-  private final HostClaim claim;
+  private final Runnable releaseClaim;
   private final TunnelKeys keys;
 
   /** Used by the thread of the rounds only, until that has ended. */
@@ -57,9 +57,9 @@ public final class NodeNetworks implements ContainerNetworks {
   private final Thread events;
   private final AtomicLong repaired = new AtomicLong();
 
-  private NodeNetworks(NodeId self, NetworkEngine engine, HostClaim claim, TunnelKeys keys) {
+  private NodeNetworks(NodeId self, NetworkEngine engine, Runnable releaseClaim, TunnelKeys keys) {
     this.keys = keys;
-    this.claim = claim;
+    this.releaseClaim = releaseClaim;
     this.self = self;
     this.engine = engine;
     this.containers = new LocalContainers(self, engine);
@@ -91,11 +91,21 @@ public final class NodeNetworks implements ContainerNetworks {
     if (claim.isEmpty()) {
       return ContainerNetworks.none(OTHER_DAEMON);
     }
-    NodeNetworks networks = new NodeNetworks(self, engine, claim.get(), TunnelKeys.find());
+    NodeNetworks networks = new NodeNetworks(self, engine, claim.get()::close, TunnelKeys.find());
     networks.thread.start();
     networks.events.start();
     networks.leaderless.start();
     return networks;
+  }
+
+  /** Does what {@link #start} needs and can be done before, without changing any setting. */
+  public static void prepare(Engine containers) {
+    if (containers instanceof NetworkEngine engine && Requirements.missing(engine).isEmpty()) {
+      // It is never started, and only loads the classes.
+      var _ =
+          new NodeNetworks(new NodeId("warmup"), engine, () -> {}, TunnelKeys.generate())
+              .mtuAt("127.0.0.1");
+    }
   }
 
   @Override
@@ -317,7 +327,7 @@ public final class NodeNetworks implements ContainerNetworks {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      claim.close();
+      releaseClaim.run();
     }
   }
 

@@ -41,6 +41,9 @@ public final class Requirements {
       END
       """;
 
+  /** Whether the kernel has accepted the probe, which it then does until the next boot. */
+  private static volatile boolean hasPassed;
+
   private Requirements() {}
 
   /** Names what a node with this engine lacks; empty if it lacks nothing. */
@@ -70,8 +73,9 @@ public final class Requirements {
             missing.add(name);
           }
         });
-    if (missing.isEmpty()) {
+    if (missing.isEmpty() && !hasPassed) {
       String refused = new Shell().run(PROBE).errors();
+      hasPassed = refused.isEmpty();
       if (!refused.isEmpty()) {
         String first = refused.lines().findFirst().orElse(refused);
         missing.add("Linux 5.14 or later with its modules for nf_tables (nft says: " + first + ")");

@@ -2,30 +2,97 @@ package io.skep.daemon.rehearsal;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.transport.JoinClient;
-import javax.net.ssl.SSLException;
+import io.skep.agent.network.NodeNetworks;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.daemon.settings.Settings;
+import io.skep.files.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Prepares a daemon outside of a swarm: most of a join's time would go to code that runs first. */
-public final class JoinWarmup {
+public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
 
-  private JoinWarmup() {}
+  /** The first join links the code, and the JVM compiles much of it during the others. */
+  private static final int JOINS = 3;
 
-  /** Runs in the background for about a second. It only reads from the engine. */
-  public static void begin(Engine engine) {
-    Thread.ofPlatform().daemon().name("skep-warmup").start(() -> run(engine));
+  private static final Duration END = Duration.ofSeconds(2);
+
+  private final Engine containers;
+  private final EngineProxy engine;
+  private final ActorSystem<?> system;
+  private final BooleanSupplier isOutside;
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("skep-warmup").unstarted(this::run);
+  private volatile boolean closed;
+
+  private JoinWarmup(
+      Engine containers, EngineProxy engine, ActorSystem<?> system, BooleanSupplier isOutside) {
+    this.containers = containers;
+    this.engine = engine;
+    this.system = system;
+    this.isOutside = isOutside;
   }
 
-  private static void run(Engine engine) {
+  /**
+   * Runs in the background for a few seconds. It only reads from the engine and the kernel.
+   *
+   * @param isOutside false once the daemon enters a swarm, which then needs the CPU
+   */
+  public static JoinWarmup begin(
+      Engine containers, EngineProxy engine, ActorSystem<?> system, BooleanSupplier isOutside) {
+    JoinWarmup warmup = new JoinWarmup(containers, engine, system, isOutside);
+    warmup.thread.start();
+    return warmup;
+  }
+
+  private void run() {
     try {
-      JoinClient.warmUp();
-      var _ = engine.describe();
+      var _ = containers.describe();
+      NodeNetworks.prepare(containers);
+      if (isWanted()) {
+        rehearse();
+      }
     } catch (EngineException notYet) {
       LOG.debug("the engine did not answer the warm-up", notYet);
-    } catch (SSLException e) {
-      LOG.warn("the warm-up failed; a join will take longer", e);
+    } catch (IOException | RuntimeException e) {
+      LOG.info("the warm-up failed, so a join will take longer: {}", e.toString());
+    }
+  }
+
+  private boolean isWanted() {
+    return !closed && isOutside.getAsBoolean();
+  }
+
+  private void rehearse() throws IOException {
+    LOG.info(
+        "warming up with a temporary node; its lines (node warmup, 127.0.0.1) do not concern this one");
+    // The operator's settings may name volume drivers and places to look for managers.
+    Settings defaults = Settings.load(null);
+    Path folder = Files.createTempDirectory("skep-warmup");
+    try (PracticeManager manager = new PracticeManager(folder, system, defaults.control())) {
+      for (int done = 0; done < JOINS && isWanted(); done++) {
+        new PracticeWorker(system, defaults, engine).join(manager, folder.resolve("w" + done));
+      }
+    } finally {
+      Directories.delete(folder);
+    }
+    LOG.info("warmed up for a join");
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      thread.join(END);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

@@ -32,8 +32,11 @@ final class JoinCheck {
     LeaderRequests requests = new LeaderRequests(node.context().client());
     int incomplete = 0;
     try {
-      for (int i = 0; i < TRIES && !node.isClosed(); i++) {
+      for (int i = 0; i < TRIES; i++) {
         Thread.sleep(PAUSE);
+        if (node.isClosed()) {
+          return;
+        }
         try {
           List<String> managers = new ArrayList<>(node.state().managers());
           NetworkCheck.Result result =

@@ -68,6 +68,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
   private volatile Duties.Outside outside = Duties.Outside.NOTHING;
+  private volatile boolean hasFounded;
   private volatile Runnable entering = () -> {};
   private volatile Consumer<SwarmManager> managing = manager -> {};
 
@@ -197,6 +198,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return Optional.ofNullable(swarmNode);
   }
 
+  /** Whether this node is in no swarm, and has not begun to create or join one. */
+  public boolean isUntouched() {
+    return !hasFounded && state() == LocalNodeState.INACTIVE;
+  }
+
   /** This node as the health checks see it; empty outside a swarm. */
   public Optional<ExaminedNode> examined() {
     return membership().map(SwarmNode::examined);
@@ -269,6 +275,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   private NodeId make(SwarmInit request, Meta meta) {
     place().requireOutside();
+    hasFounded = true;
     try {
       data.dropUnfinishedSwarm();
       SwarmNode made = NodeStart.createSwarm(request, meta, around());

@@ -1,0 +1,108 @@
+package io.skep.daemon.rehearsal;
+
+import io.skep.agent.memory.InMemoryEngine;
+import io.skep.api.SwarmApi;
+import io.skep.api.access.RecordingFilter;
+import io.skep.api.access.Sessions;
+import io.skep.api.event.LoggedSwarmEvents;
+import io.skep.api.http.ApiServer;
+import io.skep.api.http.ForwardedApi;
+import io.skep.api.http.ListenAddress;
+import io.skep.api.http.RequestFilter;
+import io.skep.api.http.Router;
+import io.skep.api.http.message.Headers;
+import io.skep.api.proxy.EngineClient;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.swarm.SwarmInfoSection;
+import io.skep.api.system.SystemRoutes;
+import io.skep.audit.record.RequestLog;
+import io.skep.daemon.settings.DaemonOptions;
+import io.skep.daemon.settings.Settings;
+import io.skep.daemon.swarm.RecordsToLeader;
+import io.skep.daemon.swarm.SwarmHost;
+import io.skep.model.Release;
+import io.skep.node.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A temporary node that joins a {@link PracticeManager}. Its containers are in memory, so it
+ * changes nothing on the host.
+ *
+ * @param engine answers only the ping and {@code docker info}
+ */
+record PracticeWorker(ActorSystem<?> system, Settings settings, EngineProxy engine) {
+  /**
+   * Starts the node in a directory, sends it the requests of {@code docker swarm join}, and stops
+   * it.
+   */
+  void join(PracticeManager manager, Path folder) throws IOException {
+    InstantSource clock = InstantSource.system();
+    ListenAddress socket = new ListenAddress.Unix(folder.resolve("api"));
+    DaemonOptions options =
+        new DaemonOptions(
+            folder,
+            List.of(socket),
+            engine.client().address(),
+            new InMemoryEngine(clock),
+            settings,
+            null,
+            Optional.empty());
+    try (DataDirectory data = DataDirectory.lock(folder);
+        SwarmHost host = new SwarmHost(options, data, clock, system);
+        RequestLog records =
+            new RequestLog(
+                data.swarm(),
+                host::member,
+                new RecordsToLeader(host),
+                clock,
+                RequestLog.MOST_BYTES);
+        ApiServer _ = serve(options, host, records)) {
+      // A worker never listens on its port, but the usual one would make it try those of the real
+      // node.
+      String body =
+          """
+          {"ListenAddr":"127.0.0.1:1","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":"%s"}\
+          """
+              .formatted(manager.address(), manager.token());
+      EngineClient client = new EngineClient(socket);
+      client.get("/_ping").toCompletableFuture().join();
+      Headers json = Headers.NONE.with("Content-Type", "application/json");
+      EngineClient.Answer answer =
+          client
+              .send("POST", "/swarm/join", json, ByteString.fromString(body))
+              .toCompletableFuture()
+              .join();
+      if (answer.head().status() != 200) {
+        throw new IOException(answer.body().utf8String().strip());
+      }
+      client.get("/info").toCompletableFuture().join();
+    }
+  }
+
+  private ApiServer serve(DaemonOptions options, SwarmHost host, RequestLog records)
+      throws IOException {
+    Router.Builder routes = Router.builder();
+    SystemRoutes.add(
+        routes,
+        engine,
+        new SwarmInfoSection(host, List::of),
+        new LoggedSwarmEvents(host),
+        Release.CURRENT.version(),
+        Clock.systemUTC());
+    SwarmApi.addTo(routes, engine, host, settings.keyMemory());
+    Router router = routes.build();
+    host.answerBy(new ForwardedApi(router, engine, system));
+    host.restore();
+    RequestFilter recording =
+        new RecordingFilter(
+            RequestFilter.NONE, records, host, engine, new Sessions(InstantSource.system()));
+    return ApiServer.start(system, options.hosts(), router, engine, recording);
+  }
+}
