@@ -3,11 +3,16 @@ package io.skep.multijvm;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.rocksdb.util.Environment;
 
 /** An engine and Skep's daemon beside it, each of which may die alone. */
 final class SkepMember implements Member {
@@ -34,9 +39,23 @@ final class SkepMember implements Member {
     if (!name.startsWith("m") || Boolean.getBoolean(AS_INSTALLED)) {
       daemon.asInstalled();
     }
+    if (Boolean.getBoolean(AS_INSTALLED)) {
+      daemon.environment("LD_LIBRARY_PATH", unpackRocksDb(host.folder()).toString());
+    }
     SkepMember member = new SkepMember(host, daemon);
     member.start();
     return member;
+  }
+
+  /** A package has this library as a file, while a checkout unpacks it at each start. */
+  private static Path unpackRocksDb(Path folder) {
+    String name = Environment.getJniLibraryFileName("rocksdb");
+    try (InputStream library = Environment.class.getResourceAsStream("/" + name)) {
+      Files.copy(library, folder.resolve("librocksdbjni.so"));
+      return folder;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   SkepDaemon daemon() {
