@@ -104,6 +104,18 @@ final class DaemonTest {
     assertThat(ended.said()).contains(config.getFileName().toString()).contains("3");
   }
 
+  @Test
+  void aTemporaryDirectoryThatTakesNoLibraryIsNamed(EngineHost host) {
+    try (SkepDaemon daemon = SkepDaemon.prepared(host, host.folder().resolve("without-tmp"))) {
+      daemon.environment("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=/proc");
+      daemon.restart();
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(daemon.docker().run("swarm", "init", "--advertise-addr", "127.0.0.1").err())
+            .contains("library does not load from /proc", "java.io.tmpdir=DIR");
+      }
+    }
+  }
+
   private static List<String> converged(EngineHost host, SkepDaemon daemon) {
     DockerCli docker = daemon.docker();
     docker.ok("swarm", "init", "--advertise-addr", "127.0.0.1");

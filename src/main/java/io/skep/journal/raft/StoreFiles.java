@@ -18,6 +18,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -51,6 +52,7 @@ final class StoreFiles implements AutoCloseable {
    * Opens the files; only for reading if they exist and the disk refuses what an opening writes.
    */
   static StoreFiles open(Path directory) throws RocksDBException {
+    loadLibrary();
     try {
       return open(directory, false);
     } catch (RocksDBException e) {
@@ -59,6 +61,20 @@ final class StoreFiles implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** A package has the library as a file; elsewhere, RocksDB unpacks it first. */
+  private static void loadLibrary() throws RocksDBException {
+    try {
+      // After an error, RocksDB.loadLibrary would make its next caller wait for ever.
+      NativeLibraryLoader.getInstance().loadLibrary(System.getenv("ROCKSDB_SHAREDLIB_DIR"));
+    } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+      throw new RocksDBException(
+          "RocksDB's library does not load from %s: %s (expected: a temporary directory with free space and without noexec; name one with SKEP_JAVA_OPTS=-Djava.io.tmpdir=DIR)"
+              .formatted(System.getProperty("java.io.tmpdir"), e.getMessage()));
+    }
+    RocksDB.loadLibrary();
+    deleteUnpackedLibrary();
   }
 
   /** RocksDB deletes its temporary copy only in a shutdown hook, which a daemon never runs. */
@@ -75,8 +91,6 @@ final class StoreFiles implements AutoCloseable {
   }
 
   private static StoreFiles open(Path directory, boolean readOnly) throws RocksDBException {
-    RocksDB.loadLibrary();
-    deleteUnpackedLibrary();
     var cache = new LRUCache(CACHE_BYTES);
     var bloom = new BloomFilter(BLOOM_BITS, false);
     var plain = options(new BlockBasedTableConfig().setBlockCache(cache));
