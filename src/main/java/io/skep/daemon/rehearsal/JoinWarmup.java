@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ public final class JoinWarmup implements AutoCloseable {
   private final Thread thread =
       Thread.ofPlatform().daemon().name("skep-warmup").unstarted(this::run);
   private volatile boolean closed;
+  private volatile Optional<Path> temporary = Optional.empty();
 
   private JoinWarmup(
       Engine containers, EngineProxy engine, ActorSystem<?> system, BooleanSupplier isOutside) {
@@ -76,6 +78,7 @@ public final class JoinWarmup implements AutoCloseable {
     // The operator's settings may name volume drivers and places to look for managers.
     Settings defaults = Settings.load(null);
     Path folder = Files.createTempDirectory("skep-warmup");
+    temporary = Optional.of(folder);
     try (PracticeManager manager = new PracticeManager(folder, system, defaults.control())) {
       for (int done = 0; done < JOINS && isWanted(); done++) {
         new PracticeWorker(system, defaults, engine).join(manager, folder.resolve("w" + done));
@@ -83,14 +86,16 @@ public final class JoinWarmup implements AutoCloseable {
     } finally {
       Directories.delete(folder);
     }
-    LOG.info("warmed up for a join");
+    LOG.info("the warm-up has ended");
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     closed = true;
     try {
-      thread.join(END);
+      if (!thread.join(END) && temporary.isPresent()) {
+        Directories.delete(temporary.get());
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -52,7 +52,7 @@ final class JoinWarmupTest {
         worker.join(manager, address, "Worker");
 
         await().atMost(LocalDaemon.SOON).until(() -> log.list.size() == 2);
-        assertThat(log.list.getLast().getFormattedMessage()).isEqualTo("warmed up for a join");
+        assertThat(log.list.getLast().getFormattedMessage()).isEqualTo("the warm-up has ended");
         await()
             .atMost(LocalDaemon.SOON)
             .untilAsserted(
