@@ -86,7 +86,7 @@ public record CauseReport(
                 new DisplayNames(withNode(then, id, before)),
                 id,
                 task.get(),
-                lines(chain, reason, before, masking),
+                lines(now, chain, reason, before, masking),
                 lastGood(chain, before));
         return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
       }
@@ -96,7 +96,7 @@ public record CauseReport(
         eventSummary.subject(),
         state(now, last),
         reason(now, last),
-        lines(chain, "", before, masking),
+        lines(now, chain, "", before, masking),
         List.of());
   }
 
@@ -235,7 +235,11 @@ public record CauseReport(
   }
 
   private static List<Line> lines(
-      List<LoggedEvent> chain, String reason, LongFunction<SwarmView> before, Masking masking) {
+      SwarmView now,
+      List<LoggedEvent> chain,
+      String reason,
+      LongFunction<SwarmView> before,
+      Masking masking) {
     Set<Long> changedService = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replaced = 0;
@@ -264,7 +268,7 @@ public record CauseReport(
             when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}
         default -> {
           if (replaced > 1) {
-            lines.add(more(since, replaced));
+            lines.add(more(since, replaced, event.index() <= now.horizon().index()));
           }
           replaced = 0;
           EventSummary summary = EventSummary.of(before.apply(event.index()), event, masking);
@@ -276,7 +280,7 @@ public record CauseReport(
       }
     }
     if (replaced > 1) {
-      lines.add(more(since, replaced));
+      lines.add(more(since, replaced, now.horizon().index() > 0));
     }
     return lines;
   }
@@ -289,11 +293,12 @@ public record CauseReport(
         .collect(Collectors.toSet());
   }
 
-  private static Line more(Instant since, int replaced) {
+  /** Counts the earlier tasks of a series, which may have begun before the horizon. */
+  private static Line more(Instant since, int replaced, boolean mayBeCut) {
     String count =
         replaced > CauseChain.MOST_REPLACED
             ? "at least " + CauseChain.MOST_REPLACED
-            : Integer.toString(replaced - 1);
+            : (mayBeCut ? "at least " : "") + (replaced - 1);
     return new Line(
         since, count + (replaced == 2 ? " more was" : " more were") + " replaced before it");
   }

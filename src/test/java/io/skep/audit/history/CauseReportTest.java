@@ -9,6 +9,7 @@ import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
+import io.skep.entity.retention.HistoryArchived;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
@@ -235,6 +236,15 @@ final class CauseReportTest {
         .startsWith(
             "it replaced c3, rejected for the same reason", "2 more were replaced before it")
         .hasSize(3);
+
+    log.write(
+        "history|archive",
+        new HistoryArchived(cause - 1, Life.START, "piece", "swarm", 1),
+        ROOT,
+        COMMAND);
+    assertThat(story("task", "d4").because())
+        .extracting(CauseReport.Line::text)
+        .contains("at least 2 more were replaced before it");
   }
 
   @Test
