@@ -211,7 +211,9 @@ public final class ForwardedRequest {
         new ApiException(
             503,
             "the leader at "
-                + leader
+                + leader.getHostString()
+                + " port "
+                + leader.getPort()
                 + " did not respond; the request may still be executed: "
                 + why));
   }
