@@ -69,6 +69,7 @@ final class ArchiveTest {
             .path("ID")
             .asText();
     String early = manager.get("/services/gone").at("/Version/Index").asText();
+    Instant monday = Instant.now();
     manager.skep("export", "--out", file("monday")).orThrow();
     manager.skep("api", "DELETE", "/services/gone").orThrow();
     revise(manager, "web", 130);
@@ -105,6 +106,9 @@ final class ArchiveTest {
         .contains("revision 5 of service web is in the archive");
     assertThat(manager.skep("api", "GET", "/services?asOf=" + early).err())
         .contains("only in the archive");
+    assertThat(manager.skep("api", "GET", "/services?asOf=" + monday).err())
+        .contains("the swarm at " + monday.toString().substring(0, 19));
+    assertThat(manager.skep("why", "gone").err()).contains("only in the archive");
     assertThat(
             manager
                 .skep(

@@ -17,20 +17,25 @@ public final class LostHistory {
    * @param now the present view
    */
   public static void requireKept(SwarmView now, long index) {
+    requireKept(now, index, "right after event " + index);
+  }
+
+  /** The same with the moment as the client has named it. */
+  static void requireKept(SwarmView now, long index, String moment) {
     Horizon horizon = now.horizon();
     if (index < horizon.archived()) {
       throw new ApiException(
           GONE,
-          ("the swarm right after event %d is only in the archive, which 'skep at --archive' reads"
+          ("the swarm %s is only in the archive, which 'skep at --archive' reads"
                   + " (expected: event %d of %s, or later)")
-              .formatted(index, horizon.index(), horizon.time()));
+              .formatted(moment, horizon.index(), horizon.time()));
     }
     if (index < horizon.index()) {
       throw new ApiException(
           GONE,
-          ("the swarm right after event %d is not known any more, as the retention has removed"
+          ("the swarm %s is not known any more, as the retention has removed"
                   + " history (expected: event %d of %s, or later)")
-              .formatted(index, horizon.index(), horizon.time()));
+              .formatted(moment, horizon.index(), horizon.time()));
     }
   }
 

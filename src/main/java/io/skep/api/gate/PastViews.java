@@ -62,7 +62,10 @@ final class PastViews {
 
   private static SwarmView restored(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     long index = found(swarm, moment, request.receivedAt());
-    LostHistory.requireKept(swarm.view().current(), index);
+    // The index of a time before the horizon is only that of an event which was kept.
+    String named =
+        moment instanceof AsOf.Time(Instant time) ? "at " + time : "right after event " + index;
+    LostHistory.requireKept(swarm.view().current(), index, named);
     SwarmView view =
         swarm
             .view()
@@ -72,7 +75,8 @@ final class PastViews {
                   request.requireClient();
                   return swarm.history().after(after, SwarmHistory.PAGE);
                 });
-    LostHistory.requireKept(swarm.view().current(), index); // It may have moved on meanwhile.
+    LostHistory.requireKept(
+        swarm.view().current(), index, named); // It may have moved on meanwhile.
     if (view.horizon().isAhead()) {
       throw new ApiException(503, "the retention is removing this moment from the history");
     }

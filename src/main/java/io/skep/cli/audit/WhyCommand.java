@@ -107,8 +107,7 @@ public final class WhyCommand implements Callable<Integer> {
         throw e;
       }
       String said = String.valueOf(e.getMessage());
-      String lost =
-          said.contains(" (what was") ? said.substring(said.lastIndexOf(" (what was")) : "";
+      String lost = said.contains(" (what ") ? said.substring(said.lastIndexOf(" (what ")) : "";
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+") ? "; for a request, use 'skep log --request'" : "";
       throw new CommandFailed(
