@@ -36,6 +36,12 @@ record ManagerRoutes(
     ManagerSystem system,
     IdSource ids,
     ExecutorService readers) {
+  /**
+   * A manager with more unread events does not say who the managers are. It also asks itself, and
+   * would shut out those that its view lacks.
+   */
+  private static final long MOST_UNREAD = 1_000;
+
   ControlRoutes all(
       ManagerConnections links,
       LeaderRoute route,
@@ -48,7 +54,7 @@ record ManagerRoutes(
         new SwarmJoinService(
             system,
             route::leader,
-            () -> route.stale().isEmpty(),
+            () -> route.stale().isEmpty() && system.unreadEvents() <= MOST_UNREAD,
             new CertificateIssuer(
                 context.keys().vault(),
                 ExternalAuthorities.of(context.credentials()),

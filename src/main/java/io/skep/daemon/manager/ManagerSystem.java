@@ -110,6 +110,11 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return events.failure();
   }
 
+  /** How many events of this manager's log its view lacks. */
+  long unreadEvents() {
+    return length() - Math.max(view.current().index(), journal.log().archived());
+  }
+
   /** The terms that have begun since this manager started. */
   public Elections elections() {
     return elections;
@@ -143,7 +148,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     public void ready(long term) {
       LOG.info("leads {} in term {}", swarm, term);
       leader.tell(new Leader.Lead(term));
-      long unread = length() - Math.max(view.current().index(), journal.log().archived());
+      long unread = unreadEvents();
       lagging.elected(unread, managers.successors()).ifPresent(other -> passOn(other, unread));
     }
 
