@@ -25,6 +25,7 @@ import io.skep.transport.ControlSettings;
 import io.skep.transport.JoinRoutes;
 import io.skep.transport.NodeJoinRequest;
 import io.skep.transport.NodeJoinResponse;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -90,7 +91,7 @@ final class PracticeManager implements AutoCloseable {
     this.server =
         ControlServer.start(
                 system,
-                new InetSocketAddress("127.0.0.1", 0),
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                 credentials,
                 _ -> true,
                 routes,
