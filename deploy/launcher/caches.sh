@@ -9,8 +9,7 @@ cache_flag() {
   fi
 }
 
-# The same for a daemon in the role $1. The JVM loads all classes of a cache, so a manager's would
-# make a worker half as large again.
+# The same for a daemon in the role $1. A manager's cache would make a worker larger.
 role_cache_flag() {
   if [ "$1" != manager ] && [ -s "$caches/worker.aot" ]; then
     cache_flag worker
@@ -84,16 +83,17 @@ train_cli() {
   "$java" $(cli_flags) "-XX:AOTCacheOutput=$1" -cp "$classes" io.skep.cli.CliTraining || true
 }
 
-# The caches of daemons have linked classes (the JVM's default), which make a failover faster.
-train_daemon() { train_with "$1" StartupCacheTraining; }
+# Linked classes make a failover faster, but the JVM loads all of them at its start.
+train_daemon() { train_with "$1" -XX:+AOTClassLinking StartupCacheTraining; }
 
-train_worker() { train_with "$1" WorkerTraining "$(cache_flag daemon)"; }
+# Unlinked ones are loaded on demand, so this cache can have those for a manager's join too.
+train_worker() { train_with "$1" -XX:-AOTClassLinking WorkerTraining "$(cache_flag daemon)"; }
 
 train_with() {
   folder=$(mktemp -d "${TMPDIR:-/tmp}/skep-train.XXXXXX")
   # shellcheck disable=SC2046
-  "$java" $(daemon_flags none) "-XX:AOTCacheOutput=$1" -cp "$run/skep.jar" \
-    "io.skep.daemon.warmup.$2" "$folder" "${patience:-60}" "${3:-}" || true
+  "$java" $(daemon_flags none) "-XX:AOTCacheOutput=$1" "$2" -cp "$run/skep.jar" \
+    "io.skep.daemon.warmup.$3" "$folder" "${patience:-60}" "${4:-}" || true
   rm -rf "$folder"
 }
 

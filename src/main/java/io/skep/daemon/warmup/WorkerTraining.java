@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The training run for the start-up cache of a worker, which a daemon outside of a swarm uses too.
- * A worker joins a swarm and runs simulated tasks. Its manager is another process, so that none of
- * a manager's classes get into the cache.
+ * A worker joins a swarm and runs simulated tasks, and then a manager joins. The leader is another
+ * process, so that the classes that only it needs stay out of the cache.
  */
 public final class WorkerTraining {
   private static final String MANAGER = "manager";
@@ -40,6 +40,10 @@ public final class WorkerTraining {
       Thread.sleep(REST);
       manager.delete("/services/joined");
       worker.get("/info");
+      TrainingNode follower = TrainingNode.start(folder, "follower");
+      follower.join(manager, "Manager");
+      follower.get("/info");
+      follower.get("/swarm");
       Thread.sleep(REST);
     }
     System.exit(0);
