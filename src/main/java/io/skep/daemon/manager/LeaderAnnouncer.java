@@ -122,12 +122,13 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
                         .map(ManagerAddress::address)
                         .findFirst())
             .orElse(null);
+    List<ManagerAddress> named = system.knowsTheManagers() ? managers : List.of();
     return new Frame.Managers(
         system.journal().leadership().term(),
         leader,
         system.leads() ? gossip.address().orElse(null) : null,
-        managers.stream().map(ManagerAddress::address).toList(),
-        managers.stream()
+        named.stream().map(ManagerAddress::address).toList(),
+        named.stream()
             .collect(
                 Collectors.toMap(
                     ManagerAddress::address, ManagerAddress::node, (first, second) -> first)));

@@ -36,12 +36,6 @@ record ManagerRoutes(
     ManagerSystem system,
     IdSource ids,
     ExecutorService readers) {
-  /**
-   * A manager with more unread events does not say who the managers are. It also asks itself, and
-   * would shut out those that its view lacks.
-   */
-  private static final long MOST_UNREAD = 1_000;
-
   ControlRoutes all(
       ManagerConnections links,
       LeaderRoute route,
@@ -54,7 +48,7 @@ record ManagerRoutes(
         new SwarmJoinService(
             system,
             route::leader,
-            () -> route.stale().isEmpty() && system.unreadEvents() <= MOST_UNREAD,
+            () -> route.stale().isEmpty() && system.knowsTheManagers(),
             new CertificateIssuer(
                 context.keys().vault(),
                 ExternalAuthorities.of(context.credentials()),

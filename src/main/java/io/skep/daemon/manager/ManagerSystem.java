@@ -51,6 +51,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
 
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
   private static final Duration ACTORS_STOP = Duration.ofSeconds(2);
+  private static final long MOST_UNREAD = 1_000;
 
   private final String swarm;
   private final SwarmJournal journal;
@@ -110,8 +111,16 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return events.failure();
   }
 
+  /**
+   * Whether the view is recent enough to tell nodes, this one included, who the managers are. They
+   * would forget and shut out those that it lacks.
+   */
+  boolean knowsTheManagers() {
+    return leads() || unreadEvents() <= MOST_UNREAD;
+  }
+
   /** How many events of this manager's log its view lacks. */
-  long unreadEvents() {
+  private long unreadEvents() {
     return length() - Math.max(view.current().index(), journal.log().archived());
   }
 
