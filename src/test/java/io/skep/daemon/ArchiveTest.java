@@ -96,6 +96,9 @@ final class ArchiveTest {
         .containsSubsequence("service web", "events up to " + archived + " are in the archive");
     assertThat(manager.skep("why", task).orThrow()).contains("web.1", "created web");
     assertThat(manager.skep("revisions", "web").orThrow()).contains("label revision 130 -> 131");
+    assertThat(manager.skep("revisions", "web", "--limit", "500").err())
+        .contains("skep log --archive")
+        .doesNotContain("--before");
     Ran revisions = manager.skep("revisions", "web", "--all");
     assertThat(revisions.out().lines().toList().get(1)).endsWith("the archive has the differences");
     assertThat(List.of(revisions.err(), manager.skep("log", "--service", "gone").err()))

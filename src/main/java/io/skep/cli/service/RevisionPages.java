@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import java.util.StringJoiner;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,5 +48,12 @@ record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
           lines.accept(line);
         });
     return first.get() > 1 ? first.get() : null;
+  }
+
+  /** Whether a page has lines. Its revisions may be archived, or hidden from this client. */
+  boolean hasAny(long before, int limit, boolean fold) {
+    AtomicBoolean any = new AtomicBoolean();
+    apiClient.forEach(path(before, limit, fold), _ -> any.set(true));
+    return any.get();
   }
 }
