@@ -113,8 +113,9 @@ run_checks() {
   if ! echo "$changed" | grep -qx pom.xml; then
     names=$(echo "$changed" | sed -n 's|.*/\([A-Za-z0-9_-]*\)\.java$|\1|p' | paste -sd '|' -)
     [ -n "$names" ] || return "$status"
-    # Maven compiles only after a change, so the directory of the whole check must not be used.
+    # Maven compiles only after a change, so the directory of an earlier check must not be used.
     directory=checks-of-changes
+    rm -rf "$home/target/checks-of-changes"
     set -- "-DspotlessFiles=.*/($names)[.]java" "-Derror.prone.skip=(?!.*/($names)[.]java).*" "$@"
   fi
   maven -q "-Dskep.build.directory=$home/target/$directory" spotless:check test-compile "$@" || status=1
