@@ -5,10 +5,14 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +78,24 @@ final class KeyTree {
 
   /** Serializes all stored nodes. They give access to every key that is not destroyed. */
   byte[] toBytes() {
-    ByteBuffer out = ByteBuffer.allocate(kept.size() * NODE_BYTES);
-    kept.forEach((place, key) -> out.put((byte) place.depth()).putLong(place.way()).put(key));
+    return bytes(kept.entrySet());
+  }
+
+  /**
+   * The same bytes as base64, in small parts. Only the last has padding, as 3 divides the others.
+   */
+  Iterator<byte[]> toBase64() {
+    return kept.entrySet().stream()
+        .gather(Gatherers.windowFixed(300))
+        .map(nodes -> Base64.getEncoder().encode(bytes(nodes)))
+        .iterator();
+  }
+
+  private static byte[] bytes(Collection<Map.Entry<Place, byte[]>> nodes) {
+    ByteBuffer out = ByteBuffer.allocate(nodes.size() * NODE_BYTES);
+    for (Map.Entry<Place, byte[]> node : nodes) {
+      out.put((byte) node.getKey().depth()).putLong(node.getKey().way()).put(node.getValue());
+    }
     return out.array();
   }
 

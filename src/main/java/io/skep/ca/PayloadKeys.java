@@ -6,6 +6,7 @@ import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,10 @@ public final class PayloadKeys {
   private final SecureRandom random;
   private final KeyTree tree;
 
-  /** Whether the file may still contain destroyed keys, because the last save failed. */
+  /** Held to change the tree or to save it, so that readers need not wait for the disk. */
+  private final Object writing = new Object();
+
+  /** Whether the file may still contain destroyed keys. */
   private boolean unsaved;
 
   private PayloadKeys(Path file, SecretCipher secretCipher, SecureRandom random, KeyTree tree) {
@@ -121,15 +125,29 @@ public final class PayloadKeys {
    * @throws IOException if the file could not be written and still has the keys; they are gone from
    *     memory even then
    */
-  public synchronized void destroy(Collection<String> objects) throws IOException {
-    boolean any = false;
-    for (String object : objects) {
-      any |= tree.destroy(object);
+  public void destroy(Collection<String> objects) throws IOException {
+    forget(objects);
+    flush();
+  }
+
+  /** Destroys keys in memory; the file has them until {@link #flush}. */
+  public void forget(Collection<String> objects) {
+    synchronized (writing) {
+      for (String object : objects) {
+        synchronized (this) {
+          unsaved |= tree.destroy(object);
+        }
+      }
     }
-    if (any || unsaved) {
-      unsaved = true;
-      save();
-      unsaved = false;
+  }
+
+  /** Writes the file if it has keys that are forgotten. */
+  public void flush() throws IOException {
+    synchronized (writing) {
+      if (unsaved) {
+        save();
+        unsaved = false;
+      }
     }
   }
 
@@ -152,7 +170,7 @@ public final class PayloadKeys {
   private void save() throws IOException {
     Files.createDirectories(Directories.parent(file));
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      Files.writeString(next.temporary(), secretCipher.seal(exported()).base64());
+      secretCipher.seal(tree.toBase64(), next.temporary());
       wipeOld(file);
       if (Files.exists(file)) {
         Files.createLink(old(file), file);
@@ -173,8 +191,13 @@ public final class PayloadKeys {
   private static void wipeOld(Path file) throws IOException {
     Path old = old(file);
     if (Files.exists(old) && (Files.notExists(file) || !Files.isSameFile(old, file))) {
-      Files.write(
-          old, new byte[(int) Files.size(old)], StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      try (FileChannel channel = FileChannel.open(old, StandardOpenOption.WRITE)) {
+        ByteBuffer zeros = ByteBuffer.allocate(1 << 16);
+        for (long left = channel.size(); left > 0; ) {
+          left -= channel.write(zeros.clear().limit((int) Math.min(left, zeros.capacity())));
+        }
+        channel.force(true);
+      }
     }
     Files.deleteIfExists(old);
   }

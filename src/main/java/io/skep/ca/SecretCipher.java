@@ -1,11 +1,17 @@
 package io.skep.ca;
 
 import io.skep.model.Sealed;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Iterator;
+import java.util.Objects;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -47,6 +53,25 @@ public final class SecretCipher {
       byte[] sealed = cipher.doFinal(plaintext.getBytes(StandardCharsets.UTF_8));
       byte[] all = ByteBuffer.allocate(nonce.length + sealed.length).put(nonce).put(sealed).array();
       return new Sealed(Base64.getEncoder().encodeToString(all));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("AES-256-GCM is not available in this JDK", e);
+    }
+  }
+
+  /** Writes what {@link #seal} gives for the text with these parts, without a copy of all. */
+  void seal(Iterator<byte[]> parts, Path file) throws IOException {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    try (OutputStream raw = Files.newOutputStream(file);
+        OutputStream out = Base64.getEncoder().wrap(raw)) {
+      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
+      out.write(nonce);
+      // CipherOutputStream would hide the errors of its last write.
+      while (parts.hasNext()) {
+        out.write(Objects.requireNonNullElse(cipher.update(parts.next()), new byte[0]));
+      }
+      out.write(cipher.doFinal());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM is not available in this JDK", e);
     }

@@ -9,11 +9,10 @@ import io.skep.state.DestroyedKeys;
 import io.skep.state.LoggedEvent;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -27,19 +26,27 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSecretBox.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
+  /** The key file is written whole, so each save is followed by a rest this many times as long. */
+  private static final int REST = 9;
+
   private final SecretCipher secretCipher;
   private final PayloadKeys keys;
-  private final List<String> condemned = new ArrayList<>();
 
   /** How many keys are still to be destroyed. */
   private final AtomicInteger left = new AtomicInteger();
 
-  private final ScheduledExecutorService shredder =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("shredder").factory());
+  private final ScheduledThreadPoolExecutor shredder =
+      new ScheduledThreadPoolExecutor(
+          1, Thread.ofVirtual().name("shredder").factory(), new ThreadPoolExecutor.DiscardPolicy());
+
+  // Only the shredder's thread uses these.
+  private int unsaved;
+  private long rested = System.nanoTime();
 
   public SwarmSecretBox(SecretCipher secretCipher, PayloadKeys keys) {
     this.secretCipher = secretCipher;
     this.keys = keys;
+    shredder.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   @Override
@@ -67,10 +74,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
     List<String> gone = events.stream().flatMap(DestroyedKeys::after).distinct().toList();
     if (!gone.isEmpty()) {
       left.addAndGet(gone.size());
-      synchronized (condemned) {
-        condemned.addAll(gone);
-      }
-      shredder.execute(this::shred);
+      shredder.execute(() -> forget(gone));
     }
   }
 
@@ -79,21 +83,25 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
     return left.get() == 0;
   }
 
-  private void shred() {
-    List<String> due;
-    synchronized (condemned) {
-      due = List.copyOf(condemned);
-      condemned.clear();
+  private void forget(List<String> gone) {
+    keys.forget(gone);
+    if (unsaved == 0) {
+      var _ = shredder.schedule(this::save, rested - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
+    unsaved += gone.size();
+  }
+
+  private void save() {
+    long begun = System.nanoTime();
     try {
-      keys.destroy(due);
-      left.addAndGet(-due.size());
+      keys.flush();
+      left.addAndGet(-unsaved);
+      unsaved = 0;
+      long now = System.nanoTime();
+      rested = now + Math.min(REST * (now - begun), TimeUnit.MINUTES.toNanos(1));
     } catch (IOException e) {
       LOG.error("keys of removed objects are still on disk; retrying: {}", e.toString());
-      synchronized (condemned) {
-        condemned.addAll(due);
-      }
-      var _ = shredder.schedule(this::shred, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = shredder.schedule(this::save, RETRY.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -103,6 +111,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
    */
   @Override
   public void close() {
+    shredder.execute(this::save);
     shredder.shutdown();
     try {
       if (!shredder.awaitTermination(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -3,6 +3,7 @@ package io.skep.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,16 @@ final class PayloadKeysTest {
   void open() throws IOException {
     secretCipher = SecretCipher.of(new byte[32]);
     file = folder.resolve("keys").resolve("payload.keys");
+  }
+
+  @Test
+  void aLargeFileIsTheSealedExport() throws IOException {
+    PayloadKeys keys = PayloadKeys.open(file, secretCipher);
+    for (int removed = 0; removed < 40; removed++) {
+      keys.destroy(List.of("secret|" + removed));
+
+      assertThat(secretCipher.open(new Sealed(Files.readString(file)))).isEqualTo(keys.exported());
+    }
   }
 
   @Test
