@@ -5,11 +5,13 @@ import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import io.skep.files.AgeStreams;
@@ -42,8 +44,12 @@ import org.jspecify.annotations.Nullable;
  * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
  */
 final class Backup implements PastSource {
+  /** The keys are one string, which grows with each removed secret. */
+  private static final StreamReadConstraints LIMITS =
+      StreamReadConstraints.builder().maxStringLength(NodeKeys.Shared.MOST_BYTES).build();
+
   static final ObjectMapper CBOR =
-      CBORMapper.builder()
+      CBORMapper.builder(CBORFactory.builder().streamReadConstraints(LIMITS).build())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)

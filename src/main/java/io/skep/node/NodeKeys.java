@@ -249,6 +249,9 @@ public final class NodeKeys {
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   public record Shared(byte[] vault, byte[] journal, String payloads, String at) {
+    /** The largest size in a response or a backup; each removed secret adds about 2.7 KB. */
+    public static final int MOST_BYTES = 1 << 30;
+
     /** Leaves out the keys. */
     @Override
     public String toString() {
