@@ -17,4 +17,8 @@ public record ControlSettings(
     Duration connectTimeout,
     Duration idleTimeout,
     long maxBody,
-    int maxConnections) {}
+    int maxConnections) {
+  public ControlSettings withMaxBody(long bytes) {
+    return new ControlSettings(requestTimeout, connectTimeout, idleTimeout, bytes, maxConnections);
+  }
+}

@@ -4,11 +4,9 @@ import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.model.spec.node.NodeRole;
-import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.raft.ratis.PeerTls;
-import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import io.skep.transport.JoinClient;
 import io.skep.transport.JoinedNode;
@@ -179,13 +177,9 @@ final class PendingJoin {
     SwarmState state = nodeEnrollment.keep(joinedNode, around.folder());
     NodeKeys nodeKeys = NodeKeys.open(around.folder());
     if (state.role() == NodeRole.MANAGER) {
-      ControlClient client =
-          ControlClient.of(
-              system, nodeKeys.credentials(), peer -> true, options.settings().control());
       try {
-        NodeKeys.Shared shared = new RaftGroupJoin(client).keys(state.managers());
-        JournalPlace.requireSame(shared.at(), options.settings().all());
-        nodeKeys.share(shared);
+        RaftGroupJoin.fetchKeys(
+            system, options.settings(), nodeKeys.credentials(), nodeKeys, state.managers());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while fetching the managers' keys", e);

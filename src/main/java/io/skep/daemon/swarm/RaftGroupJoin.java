@@ -3,20 +3,26 @@ package io.skep.daemon.swarm;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.ManagerPromotion.Ready;
 import io.skep.api.control.ManagerPromotion.Taken;
+import io.skep.ca.Credentials;
+import io.skep.daemon.settings.Settings;
 import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
+import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.transport.CertificatePolicy;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
+import io.skep.transport.ControlSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +46,27 @@ final class RaftGroupJoin {
   }
 
   /**
-   * Fetches the keys shared by all managers. Only the leader sends them, so this waits for one.
+   * Fetches and stores the keys shared by all managers. Only the leader sends them, so this waits
+   * for one.
    *
    * @param managers control addresses
    * @throws ControlException if no manager sends them in time
    */
-  NodeKeys.Shared keys(List<String> managers) throws InterruptedException {
+  static void fetchKeys(
+      ActorSystem<?> system,
+      Settings settings,
+      Credentials own,
+      NodeKeys nodeKeys,
+      List<String> managers)
+      throws InterruptedException, IOException {
+    ControlSettings large = settings.control().withMaxBody(NodeKeys.Shared.MOST_BYTES);
+    ControlClient client = ControlClient.of(system, own, peer -> true, large);
+    NodeKeys.Shared shared = new RaftGroupJoin(client).keys(managers);
+    JournalPlace.requireSame(shared.at(), settings.all());
+    nodeKeys.share(shared);
+  }
+
+  private NodeKeys.Shared keys(List<String> managers) throws InterruptedException {
     long deadline = System.nanoTime() + LeaderRequests.ASKING.toNanos();
     while (true) {
       try {

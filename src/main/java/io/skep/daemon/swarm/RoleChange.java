@@ -6,8 +6,6 @@ import io.skep.daemon.manager.JournalOpening;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.model.spec.node.NodeRole;
-import io.skep.node.JournalPlace;
-import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.node.SwarmStateFile;
 import io.skep.transport.ControlException;
@@ -17,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,12 +90,15 @@ final class RoleChange implements AutoCloseable {
    *
    * @throws ControlException if no manager sends them
    */
-  SwarmState prepare() throws InterruptedException, IOException {
+  SwarmState prepare(ActorSystem<?> system) throws InterruptedException, IOException {
     NodeRole role = context.credentials().identity().role();
     if (role == NodeRole.MANAGER) {
-      NodeKeys.Shared shared = group.keys(stateFile.now().managers());
-      JournalPlace.requireSame(shared.at(), context.settings().all());
-      context.keys().share(shared);
+      RaftGroupJoin.fetchKeys(
+          system,
+          context.settings(),
+          context.credentials(),
+          context.keys(),
+          stateFile.now().managers());
     }
     return stateFile.now().as(role, false).knowing(stateFile.now().managersWith(seenManagers()));
   }

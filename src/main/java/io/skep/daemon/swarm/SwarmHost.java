@@ -412,7 +412,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
       return;
     }
     try {
-      SwarmState next = in.roles().prepare();
+      SwarmState next = in.roles().prepare(in.node().actors());
       replace(in, () -> NodeStart.inRole(next, in.context().keys(), around()));
       LOG.info("node {} is a {} now", next.nodeId(), next.role());
     } catch (InterruptedException e) {
