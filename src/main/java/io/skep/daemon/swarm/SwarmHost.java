@@ -28,6 +28,7 @@ import io.skep.node.SwarmState;
 import io.skep.orchestrator.oneoff.Leases;
 import io.skep.protocol.login.LoginSettings;
 import io.skep.protocol.login.NodeLogins;
+import io.skep.raft.ratis.HostNameLookup;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -157,6 +158,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
    * @throws StartupException if the journal cannot be opened
    */
   public void restore() {
+    HostNameLookup.begin();
     try {
       Optional<SwarmState> saved = SwarmState.read(data.swarm());
       if (SwarmLeave.resume(data, around())) {
