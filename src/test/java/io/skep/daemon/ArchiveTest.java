@@ -284,6 +284,7 @@ final class ArchiveTest {
     long later = awaitArchived(mended, archived + 1);
     swarms.offline("verify").orThrow();
     mended.close();
+    theLeaderMisses(swarms.pieces().get(1));
 
     LocalDaemon ended =
         swarms.start("manager", "skep.retention.archive = off", "skep.api.key-memory = 1s");
@@ -294,6 +295,16 @@ final class ArchiveTest {
     awaitArchived(resumed, later + 1);
     assertThat(swarms.offline("verify").orThrow()).contains("have no content");
     assertThat(swarms.offline("log").orThrow()).contains("removed the event's content");
+  }
+
+  private void theLeaderMisses(Piece piece) throws IOException {
+    Files.move(swarms.archive.resolve(piece.name()), folder.resolve("aside"));
+    LocalDaemon leader = swarms.start("manager");
+    String warning = "has the events " + piece.first() + " to " + piece.last();
+    await().atMost(SOON).until(() -> leader.skep("doctor").out().contains(warning));
+    Files.move(folder.resolve("aside"), swarms.archive.resolve(piece.name()));
+    await().atMost(SOON).until(() -> !leader.skep("doctor").out().contains(warning));
+    leader.close();
   }
 
   @Test

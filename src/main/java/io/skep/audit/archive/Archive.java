@@ -88,6 +88,23 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(NEWEST).toList();
   }
 
+  /**
+   * Returns the first events up to an index that no piece has, judging by names alone. Those before
+   * the oldest piece do not count, as old pieces may be kept elsewhere.
+   */
+  public Optional<String> gap(long end) {
+    long next = pieces.stream().mapToLong(Piece::first).min().orElse(end + 1);
+    long last = end;
+    for (Piece piece : pieces.stream().sorted(Comparator.comparingLong(Piece::first)).toList()) {
+      if (piece.first() > next) {
+        last = Math.min(end, piece.first() - 1);
+        break;
+      }
+      next = Math.max(next, piece.last() + 1);
+    }
+    return next > last ? Optional.empty() : Optional.of(next + " to " + last);
+  }
+
   /** Returns the piece that ends nearest before an event. */
   Optional<Piece> before(long index) {
     return pieces.stream()

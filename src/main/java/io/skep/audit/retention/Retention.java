@@ -1,5 +1,6 @@
 package io.skep.audit.retention;
 
+import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.ArchiveWriter;
 import io.skep.audit.eventtree.TreeUnavailableException;
 import io.skep.command.Commands;
@@ -11,7 +12,10 @@ import io.skep.state.LiveView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -28,6 +32,9 @@ public final class Retention {
   private static final int REST = 4;
   private static final String WAITS = "no history is archived or removed: ";
 
+  /** How often a complete archive is listed between pieces, which a bucket charges for. */
+  private static final Duration LISTING = Duration.ofMinutes(5);
+
   private final LiveView view;
   private final BooleanSupplier ended;
   private final HistoryRetention history;
@@ -40,6 +47,7 @@ public final class Retention {
   private volatile boolean finished;
 
   private volatile Optional<String> logged = Optional.empty();
+  private volatile long nextListing = System.nanoTime();
 
   /**
    * Creates it for one term.
@@ -107,9 +115,23 @@ public final class Retention {
       return Optional.of(WAITS + Feature.ARCHIVE.refusal().message());
     }
     while (archiver.advance(archive)) {
+      nextListing = System.nanoTime();
       rest(System.nanoTime());
     }
-    return Optional.empty();
+    return System.nanoTime() - nextListing < 0 ? Optional.empty() : missing(archive.directory());
+  }
+
+  /** Missing pieces do not stop the archive, as the disks of the managers would fill up. */
+  private Optional<String> missing(Path directory) throws IOException {
+    Optional<String> gap =
+        Archive.at(directory, List.of()).gap(view.current().horizon().archived());
+    if (gap.isEmpty()) {
+      nextListing = System.nanoTime() + LISTING.toNanos();
+    }
+    return gap.map(
+        events ->
+            "no piece in %s has the events %s (expected: put it back; if it is lost, move the earlier pieces to another directory)"
+                .formatted(directory, events));
   }
 
   /** A manager that only lacks the setting must not empty what the others would archive. */
