@@ -66,6 +66,13 @@ public final class RestartBackoff {
     return "restarts are slowed to one in " + delay.toSeconds() + " s";
   }
 
+  /** Whether an update has ended the longer delay of a task of this view. */
+  static boolean isCutShort(SwarmView view, Task task) {
+    return view.service(task.serviceId())
+        .filter(service -> service.value().revision() > task.revision())
+        .isPresent();
+  }
+
   private static boolean isUpdated(SwarmView view, Versioned<Task> task) {
     return view.service(task.value().serviceId())
         .filter(service -> service.desiredIndex() > task.createdIndex())

@@ -86,7 +86,10 @@ public final class TaskWaits {
 
   private static String reason(SwarmView view, Task task, Instant now) {
     Instant notBefore = task.notBefore();
-    if (!isSlowed(task) || notBefore == null || !now.isBefore(notBefore)) {
+    if (!isSlowed(task)
+        || notBefore == null
+        || !now.isBefore(notBefore)
+        || RestartBackoff.isCutShort(view, task)) {
       return obstacle(view, task, now);
     }
     String slowed =

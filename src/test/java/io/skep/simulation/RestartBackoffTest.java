@@ -77,7 +77,7 @@ final class RestartBackoffTest {
   void anyUpdateEndsIt(String change) {
     ServiceId id = create(spec("crash:1"));
     swarm.run(Duration.ofMinutes(8));
-    awaitWaiting(id);
+    Task waiting = awaitWaiting(id);
     ServiceSpec before = swarm.view().service(id).orElseThrow().value().spec();
     swarm
         .log()
@@ -88,6 +88,9 @@ final class RestartBackoffTest {
                 1),
             swarm.user());
 
+    swarm.run(Duration.ofSeconds(1));
+    assertThat(TaskWaits.overdue(swarm.view(), waiting, swarm.time().instant()).orElse(""))
+        .doesNotContain("slowed");
     assertThat(restartsIn(id, Duration.ofSeconds(30))).isGreaterThanOrEqualTo(3);
     assertThat(restartsIn(id, Duration.ofMinutes(3))).isGreaterThan(20);
   }
