@@ -95,7 +95,7 @@ public final class RevisionsCommand implements Callable<Integer> {
     rows.forEach(table::add);
     table.print(out);
     out.flush();
-    if (next != null && (rows.size() >= size || pages.hasAny(next, size, folds()))) {
+    if (next != null && pages.hasAny(next, USUAL, folds())) {
       PrintWriter err = spec.commandLine().getErr();
       err.println("There are earlier revisions; list them with --before " + next + " or --all.");
       err.flush();
