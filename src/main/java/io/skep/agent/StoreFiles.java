@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The files of the agent's store. A file is replaced atomically and synced, so that after a crash
@@ -78,7 +80,9 @@ final class StoreFiles {
       unwritten.put(name, content);
       String error = "cannot write to " + folder + ": " + reason(e);
       if (failing.compareAndSet(false, true)) {
-        LOG.error("{}; until that works again, this node stops tasks but starts none", error);
+        // A node that stops interrupts its writes, which says nothing about the disk.
+        LOG.atLevel(e instanceof ClosedByInterruptException ? Level.DEBUG : Level.ERROR)
+            .log("{}; until that works again, this node stops tasks but starts none", error);
         retry.run();
       }
       return Optional.of(error);
