@@ -55,8 +55,22 @@ public final class RestartBackoff {
 
   /** Returns when a waiting task may start; null for at once. An update ends a longer delay. */
   public static @Nullable Instant due(SwarmView view, Versioned<Task> waiting) {
-    Task task = waiting.value();
-    return of(task).isPresent() && isUpdated(view, waiting)
+    return start(waiting.value(), isUpdated(view, waiting));
+  }
+
+  /** The same for messages, which lack the index of the task and go by its time. */
+  static @Nullable Instant expected(SwarmView view, Task task) {
+    return start(
+        task,
+        view.service(task.serviceId())
+            .map(Versioned::value)
+            .filter(
+                it -> it.revision() > task.revision() && it.updatedAt().isAfter(task.createdAt()))
+            .isPresent());
+  }
+
+  private static @Nullable Instant start(Task task, boolean isUpdated) {
+    return of(task).isPresent() && isUpdated
         ? task.createdAt().plus(RestartPolicy.DEFAULT_DELAY)
         : task.notBefore();
   }
@@ -64,13 +78,6 @@ public final class RestartBackoff {
   /** Says that restarts are slowed down to this delay. */
   public static String words(Duration delay) {
     return "restarts are slowed to one in " + delay.toSeconds() + " s";
-  }
-
-  /** Whether an update has ended the longer delay of a task of this view. */
-  static boolean isCutShort(SwarmView view, Task task) {
-    return view.service(task.serviceId())
-        .filter(service -> service.value().revision() > task.revision())
-        .isPresent();
   }
 
   private static boolean isUpdated(SwarmView view, Versioned<Task> task) {

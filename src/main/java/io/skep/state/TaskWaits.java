@@ -85,11 +85,11 @@ public final class TaskWaits {
   }
 
   private static String reason(SwarmView view, Task task, Instant now) {
-    Instant notBefore = task.notBefore();
+    Instant notBefore = RestartBackoff.expected(view, task);
     if (!isSlowed(task)
         || notBefore == null
         || !now.isBefore(notBefore)
-        || RestartBackoff.isCutShort(view, task)) {
+        || !notBefore.equals(task.notBefore())) {
       return obstacle(view, task, now);
     }
     String slowed =
@@ -145,7 +145,7 @@ public final class TaskWaits {
 
   /** A task that is prepared waits for the leader's order to start. */
   private static String turn(SwarmView view, Task task, Instant now) {
-    Instant notBefore = task.notBefore();
+    Instant notBefore = RestartBackoff.expected(view, task);
     if (notBefore != null && now.isBefore(notBefore)) {
       return "waiting for the restart delay, until " + notBefore.truncatedTo(ChronoUnit.SECONDS);
     }

@@ -15,6 +15,7 @@ import io.skep.state.RestartBackoff;
 import io.skep.state.TaskWaits;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +91,7 @@ final class RestartBackoffTest {
 
     swarm.run(Duration.ofSeconds(1));
     assertThat(TaskWaits.overdue(swarm.view(), waiting, swarm.time().instant()).orElse(""))
-        .doesNotContain("slowed");
+        .doesNotContain("slowed", "" + waiting.notBefore().truncatedTo(ChronoUnit.SECONDS));
     assertThat(restartsIn(id, Duration.ofSeconds(30))).isGreaterThanOrEqualTo(3);
     assertThat(restartsIn(id, Duration.ofMinutes(3))).isGreaterThan(20);
   }
