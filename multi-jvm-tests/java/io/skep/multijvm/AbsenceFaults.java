@@ -1,8 +1,10 @@
 package io.skep.multijvm;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.multijvm.traffic.Attempt.Way;
 import io.skep.multijvm.traffic.Excuse;
 import io.skep.testbed.Standstill;
+import java.util.List;
 import java.util.Set;
 
 /** Faults in which a host stays up, but its daemon or its engine cannot report on its tasks. */
@@ -28,6 +30,22 @@ final class AbsenceFaults {
         });
     if (!round.tasks().equals(before)) {
       throw new AssertionError("the restart of " + host.name() + " has replaced tasks");
+    }
+  }
+
+  /** The node stops and starts within its daemon, so no stand-in process takes over. */
+  static void roleChanges(NetworkRound round, Member worker) {
+    for (boolean manages : List.of(true, false)) {
+      round.order("node", manages ? "promote" : "demote", worker.name());
+      NetworkRound.await(
+          "the new role",
+          () -> {
+            JsonNode info = round.swarm().api(worker).get("/info").ok().path("Swarm");
+            return info.path("LocalNodeState").asText().equals("active")
+                && info.path("ControlAvailable").asBoolean() == manages;
+          });
+      round.awaitWell();
+      round.lasts(SERVING_MILLIS);
     }
   }
 

@@ -63,6 +63,18 @@ final class AbsentDaemonTest {
   }
 
   @Test
+  void aChangeOfRoleCostsNothing() {
+    play("role", "w1", AbsenceFaults::roleChanges);
+
+    // A name server of an earlier role would take half of the questions, and give old answers.
+    Member worker = swarm.member("w1");
+    String pid =
+        worker.host().docker().ok("inspect", "-f", "{{.State.Pid}}", NetworkClients.CONTAINER);
+    assertThat(worker.shell("nsenter -n -t " + pid + " ss -Hlun sport 61953").orThrow())
+        .hasLineCount(1);
+  }
+
+  @Test
   void aWorkersDaemonAndEngineStop() {
     play("worker and engine", "w1", AbsenceFaults::daemonAndEngineStop);
   }

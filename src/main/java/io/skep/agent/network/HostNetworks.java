@@ -161,7 +161,11 @@ final class HostNetworks implements Closeable {
   @Override
   public void close() throws IOException {
     ports.close();
-    names.close();
+    if (relieved) {
+      StandIn.linger(names);
+    } else {
+      names.close();
+    }
     if (monitor != null) {
       monitor.close();
     }

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerProcesses.Seen;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -42,6 +45,9 @@ final class StandIn {
 
   /** One for the whole process, in which a node's networks start anew when its role changes. */
   private static @Nullable Process waiting;
+
+  /** What answers in this process from the end of one role until the next takes over. */
+  private static final Set<Closeable> LINGERING = ConcurrentHashMap.newKeySet();
 
   private @Nullable NameRecords written;
   private long next;
@@ -165,8 +171,17 @@ final class StandIn {
     return command;
   }
 
-  /** Ends the stand-ins of earlier daemons, as this one answers now. Release 0.2.0 left several. */
-  static void relieve() throws InterruptedException {
+  /** Lets a name server go on with what it knows, until {@link #relieve} or the process's end. */
+  static void linger(Closeable names) {
+    LINGERING.add(names);
+  }
+
+  /** Ends all that stood in, as this node answers now. Release 0.2.0 left several processes. */
+  static void relieve() throws InterruptedException, IOException {
+    for (Closeable names : LINGERING) {
+      LINGERING.remove(names);
+      names.close();
+    }
     for (ProcessHandle process : ProcessHandle.allProcesses().filter(StandIn::isLeft).toList()) {
       process.destroy();
       try {
