@@ -158,12 +158,8 @@ final class EngineApi implements Closeable {
     try {
       return http.execute(request.build());
     } catch (RuntimeException e) {
-      // docker-java wraps the cause. The engine may be replaced by one of another version
-      // meanwhile.
-      version = null;
-      Throwable cause = e.getCause();
-      throw EngineException.unavailable(
-          "engine: " + (cause == null ? e : cause).getMessage(), cause == null ? e : cause);
+      // docker-java wraps the cause.
+      throw broken(Objects.requireNonNullElse(e.getCause(), e));
     }
   }
 
@@ -176,10 +172,11 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Handles a connection that broke while a response was being read. */
-  EngineException broken(IOException why) {
+  /** Handles a failed connection. The engine may come back in another version. */
+  EngineException broken(Throwable why) {
     version = null;
-    return EngineException.unavailable("engine: " + why.getMessage(), why);
+    String words = Objects.requireNonNullElse(why.getMessage(), "the connection was closed");
+    return EngineException.unavailable("engine: " + words, why);
   }
 
   private static String message(Response response) {
