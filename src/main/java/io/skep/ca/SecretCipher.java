@@ -45,11 +45,9 @@ public final class SecretCipher {
 
   /** Encrypts a text. */
   public Sealed seal(String plaintext) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
     try {
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
+      Cipher cipher = withNewNonce();
+      byte[] nonce = cipher.getIV();
       byte[] sealed = cipher.doFinal(plaintext.getBytes(StandardCharsets.UTF_8));
       byte[] all = ByteBuffer.allocate(nonce.length + sealed.length).put(nonce).put(sealed).array();
       return new Sealed(Base64.getEncoder().encodeToString(all));
@@ -60,13 +58,10 @@ public final class SecretCipher {
 
   /** Writes what {@link #seal} gives for the text with these parts, without a copy of all. */
   void seal(Iterator<byte[]> parts, Path file) throws IOException {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
     try (OutputStream raw = Files.newOutputStream(file);
         OutputStream out = Base64.getEncoder().wrap(raw)) {
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
-      out.write(nonce);
+      Cipher cipher = withNewNonce();
+      out.write(cipher.getIV());
       // CipherOutputStream would hide the errors of its last write.
       while (parts.hasNext()) {
         out.write(Objects.requireNonNullElse(cipher.update(parts.next()), new byte[0]));
@@ -75,6 +70,14 @@ public final class SecretCipher {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM is not available in this JDK", e);
     }
+  }
+
+  private Cipher withNewNonce() throws GeneralSecurityException {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
+    return cipher;
   }
 
   /**
