@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmSecretBox;
 import io.skep.testbed.LocalDaemon;
@@ -55,6 +56,25 @@ final class ManyRemovedSecretsTest {
   void aManagerJoins() throws IOException {
     LocalDaemon next = swarms.start("next");
     next.join(old, address, "Manager");
+
+    assertOpens(next);
+  }
+
+  @Test
+  void aWorkerIsPromoted() throws IOException {
+    LocalDaemon next = swarms.start("next");
+    next.join(old, address, "Worker");
+    JsonNode nodes = old.get("/nodes");
+    String node =
+        "/nodes/" + nodes.get(nodes.get(0).has("ManagerStatus") ? 1 : 0).get("ID").asText();
+    await()
+        .atMost(LocalDaemon.SOON)
+        .until(
+            () -> {
+              String update = node + "/update?version=" + old.get(node).at("/Version/Index");
+              String spec = "{\"Role\":\"manager\",\"Availability\":\"active\"}";
+              return old.skep("api", "POST", update, "-d", spec).exit() == 0;
+            });
 
     assertOpens(next);
   }
