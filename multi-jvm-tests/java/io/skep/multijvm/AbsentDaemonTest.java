@@ -89,6 +89,13 @@ final class AbsentDaemonTest {
     play("worker's reboot", "w1", AbsenceFaults::rebootWithoutDaemon);
   }
 
+  /** The rule, which the reboot removes, stands for a host that is off before it is asked. */
+  @Test
+  void aWorkerRebootsBeforeItsFirstProbe() {
+    swarm.member("w1").shell("iptables -I INPUT -p tcp --syn --dport 7946 -j DROP").orThrow();
+    play("unseen reboot", "w1", AbsenceFaults::rebootWithoutDaemon);
+  }
+
   @Test
   void theOnlyManagerRebootsWithoutItsDaemon() {
     play("manager's reboot", "m1", AbsenceFaults::rebootWithoutDaemon);

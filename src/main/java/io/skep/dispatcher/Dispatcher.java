@@ -351,7 +351,11 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     absent.addAll(hosts.absent(agentSessions::isOpen));
     nodes.look(
         seen,
-        new LifeSigns(absent, intact, node -> !agentSessions.isOpen(node) && intact.test(node)));
+        new LifeSigns(
+            absent,
+            intact,
+            node -> !agentSessions.isOpen(node) && intact.test(node),
+            node -> hosts.answers(node) && absentNodes.hasRebooted(seen, node)));
     Duration calm = Collections.min(List.of(nodes.calm(), CALM_LOOK));
     timers.startSingleTimer(Tick.LOOK, Collections.max(List.of(calm, LOOK)));
     return this;

@@ -358,7 +358,9 @@ final class FailureDetector {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(grace);
       return new Fall(node, Step.DOWN, absence.why + "; not back within " + seconds + " s");
     }
-    if (signs.onlyDaemonGone().test(node)) {
+    // A host that went before the first probe shows only on its return that probes get through.
+    if (signs.onlyDaemonGone().test(node)
+        || (absence.answered == null && signs.rebooted().test(node))) {
       absence.answered = now;
       return null;
     }

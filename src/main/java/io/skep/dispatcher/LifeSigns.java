@@ -10,6 +10,10 @@ import java.util.function.Predicate;
  * @param unreachable the nodes whose daemons gossip or a probe cannot reach
  * @param hostAnswers whether the host of a node has answered a recent probe
  * @param onlyDaemonGone whether the host answers and the node has no session
+ * @param rebooted whether the host answers but has lost its tasks; the two before are then false
  */
 record LifeSigns(
-    Set<NodeId> unreachable, Predicate<NodeId> hostAnswers, Predicate<NodeId> onlyDaemonGone) {}
+    Set<NodeId> unreachable,
+    Predicate<NodeId> hostAnswers,
+    Predicate<NodeId> onlyDaemonGone,
+    Predicate<NodeId> rebooted) {}

@@ -238,7 +238,8 @@ final class NodeMonitor {
   void look(SwarmView view, LifeSigns signs) {
     failureDetector.pace(Frame.Pace.of(view.nodes().size()));
     Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
-    LifeSigns counted = new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn);
+    LifeSigns counted =
+        new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn, signs.rebooted());
     for (FailureDetector.Fall fall :
         failureDetector.look(nanos.getAsLong(), counted, period(view))) {
       Node node = view.node(fall.node()).map(Versioned::value).orElse(null);

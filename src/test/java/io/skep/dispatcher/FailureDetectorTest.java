@@ -43,7 +43,9 @@ final class FailureDetectorTest {
 
   private List<FailureDetector.Fall> look(Set<NodeId> unreachable) {
     return failureDetector.look(
-        now, new LifeSigns(unreachable, answering::contains, answering::contains), PERIOD);
+        now,
+        new LifeSigns(unreachable, answering::contains, answering::contains, _ -> false),
+        PERIOD);
   }
 
   private Duration since(long start) {

@@ -27,6 +27,7 @@ final class OutagesTest {
   private final List<NodeId> nodes = new ArrayList<>();
   private Duration period = Duration.ofSeconds(5);
   private boolean gossip = true;
+  private boolean rebooted;
   private long millis;
 
   private void swarm(int all, int lost) {
@@ -45,7 +46,8 @@ final class OutagesTest {
           .forEach(node -> detector.heard(node, now));
       Predicate<NodeId> answers = node -> !cutOff.contains(node);
       detector
-          .look(now, new LifeSigns(gossip ? mute : Set.of(), answers, answers), period)
+          .look(
+              now, new LifeSigns(gossip ? mute : Set.of(), answers, answers, _ -> rebooted), period)
           .forEach(fall -> steps.add(fall.step() + " " + millis));
     }
   }
@@ -97,6 +99,16 @@ final class OutagesTest {
     cutOff.addAll(mute);
     pass(100);
     assertThat(steps).containsExactly("AWAY 2500", "SILENT 12500", "DOWN 25000");
+  }
+
+  @Test
+  void aHostThatRebootsBeforeItsFirstProbeTakesBothSteps() {
+    swarm(3, 1);
+    detector.stopping(nodes.getFirst(), 0);
+    pass(5);
+    rebooted = true;
+    pass(100);
+    assertThat(steps).containsExactly("SILENT 7750", "DOWN 20250");
   }
 
   @Test

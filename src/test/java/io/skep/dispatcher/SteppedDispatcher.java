@@ -67,7 +67,8 @@ public final class SteppedDispatcher {
   public void look(Set<NodeId> unreachable) {
     agentSessions.releaseDrained(seen, clock.instant());
     nodes.look(
-        seen, new LifeSigns(unreachable, node -> !unreachable.contains(node), node -> false));
+        seen,
+        new LifeSigns(unreachable, node -> !unreachable.contains(node), node -> false, _ -> false));
   }
 
   /**
