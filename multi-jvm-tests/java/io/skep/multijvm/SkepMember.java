@@ -20,6 +20,9 @@ final class SkepMember implements Member {
   /** The system property with which managers too start as an installed daemon does. */
   static final String AS_INSTALLED = "skep.as-installed";
 
+  /** The system property with the launcher of a package, which then runs all daemons. */
+  static final String LAUNCHER = "skep.installed-launcher";
+
   private static final String STATE = "state";
 
   private final EngineHost host;
@@ -39,7 +42,10 @@ final class SkepMember implements Member {
     if (!name.startsWith("m") || Boolean.getBoolean(AS_INSTALLED)) {
       daemon.asInstalled();
     }
-    if (Boolean.getBoolean(AS_INSTALLED)) {
+    String launcher = System.getProperty(LAUNCHER);
+    if (launcher != null) {
+      daemon.install(Path.of(launcher));
+    } else if (Boolean.getBoolean(AS_INSTALLED)) {
       daemon.environment("LD_LIBRARY_PATH", unpackRocksDb(host.folder()).toString());
     }
     SkepMember member = new SkepMember(host, daemon);

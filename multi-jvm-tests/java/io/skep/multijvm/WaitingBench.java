@@ -4,6 +4,8 @@ import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +17,7 @@ import org.awaitility.Awaitility;
 
 /**
  * What people wait for, with Skep and with Docker Swarm in one run: {@code skep bench-waiting
- * [skep] [docker] [--parts commands,streams,joins,overload]}. Needs root.
+ * [skep] [docker] [--parts commands,streams,joins,overload] [--installed LAUNCHER]}. Needs root.
  */
 public final class WaitingBench {
   private static final int ROUNDS = 5;
@@ -50,6 +52,15 @@ public final class WaitingBench {
     List<String> words = List.of(arguments);
     int only = words.indexOf("--parts");
     String parts = only < 0 ? "commands,streams,joins,overload" : words.get(only + 1);
+    int installed = words.indexOf("--installed") + 1;
+    if (installed > 0) {
+      Path launcher = Path.of(installed < words.size() ? words.get(installed) : "");
+      if (!Files.isRegularFile(launcher)) {
+        System.err.println("--installed: '" + launcher + "' (expected: a package's skep command)");
+        System.exit(2);
+      }
+      System.setProperty(SkepMember.LAUNCHER, launcher.toAbsolutePath().toString());
+    }
     for (Member.Kind kind : List.of(Member.Kind.SKEP, Member.Kind.DOCKER)) {
       if (!words.contains(kind.isSkep() ? "docker" : "skep")
           || words.contains(kind.isSkep() ? "skep" : "docker")) {
@@ -79,12 +90,13 @@ public final class WaitingBench {
   private void commands() {
     cpu("docker node ls", "docker -H " + manager.api() + " node ls");
     if (swarm.kind().isSkep()) {
-      cpu("skep why NODE", "SKEP_NO_BUILD=1 ./skep why w1 -H " + manager.api());
-      cpu("skep ps", "SKEP_NO_BUILD=1 ./skep ps -H " + manager.api());
+      cpu("skep why NODE", "SKEP_NO_BUILD=1 \"$0\" why w1 -H " + manager.api());
+      cpu("skep ps", "SKEP_NO_BUILD=1 \"$0\" ps -H " + manager.api());
     }
   }
 
   private void cpu(String what, String command) {
+    String skep = System.getProperty(SkepMember.LAUNCHER, "./skep");
     String timed =
         "TIMEFORMAT='%%3U %%3S'; time for each in 1 2 3 4; do %s >/dev/null || exit; done"
             .formatted(command);
@@ -92,7 +104,7 @@ public final class WaitingBench {
     Arrays.setAll(
         seconds,
         _ -> {
-          Ran ran = Ran.of(LIMIT, List.of("bash", "-c", timed));
+          Ran ran = Ran.of(LIMIT, List.of("bash", "-c", timed, skep));
           ran.orThrow();
           return Stream.of(ran.err().strip().lines().toList().getLast().split(" "))
                   .mapToDouble(Double::parseDouble)
