@@ -1,6 +1,7 @@
 package io.skep.raft.group;
 
 import io.skep.raft.GroupConfig;
+import io.skep.raft.ratis.JointElections;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.LeaderFailureDetector;
 import io.skep.raft.ratis.LogCorruptException;
@@ -109,6 +110,7 @@ public final class ManagerGroup implements AutoCloseable {
             .build();
     try {
       start(server);
+      JointElections.resume(server.getDivision(id));
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
@@ -265,8 +267,12 @@ public final class ManagerGroup implements AutoCloseable {
     senders.hurry(follower);
   }
 
-  /** If this member is the leader, cancels the addition of members that no longer respond. */
-  public void pressNewcomers() {
+  /**
+   * If this member is the leader, stops sending to former members, and cancels the addition of
+   * members that no longer respond.
+   */
+  public void checkSenders() {
+    senders.dropFormerMembers();
     senders.pressNewcomers();
   }
 

@@ -286,7 +286,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
     var group = running.get();
     if (group != null) {
       group.keepAcquainted();
-      group.pressNewcomers();
+      group.checkSenders();
       group.followAddresses();
     }
   }

@@ -9,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -197,7 +196,6 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   @Override
   public @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto request) {
     try {
-      var asking = request.getServerRequest();
       var led = led();
       var last = last();
       boolean agrees =
@@ -206,16 +204,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
               && led.term() == request.getCandidateTerm()
               && last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0
               && isGone(led.leader());
-      return RequestVoteReplyProto.newBuilder()
-          .setServerReply(
-              RaftRpcReplyProto.newBuilder()
-                  .setRequestorId(asking.getRequestorId())
-                  .setReplyId(asking.getReplyId())
-                  .setRaftGroupId(asking.getRaftGroupId())
-                  .setCallId(asking.getCallId())
-                  .setSuccess(agrees))
-          .setTerm(request.getCandidateTerm())
-          .build();
+      return JointElections.vote(request, agrees);
     } catch (IOException | RuntimeException e) {
       LOG.debug("could not check whether the leader has failed", e);
       return null;

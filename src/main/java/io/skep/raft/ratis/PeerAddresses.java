@@ -59,7 +59,7 @@ public final class PeerAddresses {
   }
 
   private void send(RaftPeer member) {
-    if (server.getServerRpc() instanceof RaftServerRpcWithProxy<?, ?> rpc) {
+    if (JointElections.unwrap(server) instanceof RaftServerRpcWithProxy<?, ?> rpc) {
       PeerProxyMap<?> proxies = rpc.getProxies();
       try {
         Object old;

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
@@ -99,6 +100,21 @@ public final class PeerRpc implements RpcType {
     }
 
     /**
+     * Stops the appenders of former members. A leader that was elected during a removal keeps one,
+     * which would get in the way of the next one if that member were added again.
+     */
+    public void dropFormerMembers() {
+      for (var sender : all.values()) {
+        var leader = sender.getLeaderState();
+        if (sender.isRunning()
+            && !leader.isFollowerBootstrapping(sender.getFollower())
+            && sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) == null) {
+          leader.restart(sender); // Starts a new one only for a member.
+        }
+      }
+    }
+
+    /**
      * Sends the commit index to each follower that does not have it yet. Returns at once whether
      * there was one.
      */
@@ -122,6 +138,11 @@ public final class PeerRpc implements RpcType {
     Factory(Parameters parameters) {
       super(parameters);
       this.senders = parameters.getNonNull(SENDERS, Senders.class);
+    }
+
+    @Override
+    public GrpcServices newRaftServerRpc(RaftServer server) {
+      return JointElections.wrap(server, super.newRaftServerRpc(server));
     }
 
     @Override

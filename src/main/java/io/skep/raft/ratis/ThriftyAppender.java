@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -32,6 +34,7 @@ final class ThriftyAppender extends GrpcLogAppender {
   private volatile long awaitedAt = System.nanoTime() - AWAITED_NANOS;
   private volatile long stored = -1;
   private volatile long storedAt;
+  private volatile boolean withholds;
 
   /** Creates one of all appenders of a leader. */
   ThriftyAppender(
@@ -108,7 +111,8 @@ final class ThriftyAppender extends GrpcLogAppender {
 
   @Override
   public boolean hasAppendEntries() {
-    return super.hasAppendEntries() && (System.nanoTime() - sentAt >= BATCH_NANOS || !isSpare());
+    return super.hasAppendEntries()
+        && (System.nanoTime() - sentAt >= BATCH_NANOS || !(withholds || isSpare()));
   }
 
   @Override
@@ -120,8 +124,33 @@ final class ThriftyAppender extends GrpcLogAppender {
     var request = super.newAppendEntriesRequest(callId, heartbeat);
     if (request != null && request.getEntriesCount() > 0) {
       sentAt = System.nanoTime();
+      var due = request.getEntriesList().stream().takeWhile(this::isDue).toList();
+      withholds = due.size() < request.getEntriesCount();
+      if (withholds) {
+        return request.toBuilder().clearEntries().addAllEntries(due).build();
+      }
     }
     return request;
+  }
+
+  private boolean isDue(LogEntryProto entry) {
+    return !entry.hasConfigurationEntry()
+        || entry.getIndex() <= getRaftLog().getLastCommittedIndex()
+        || !JointConsensus.of(entry.getConfigurationEntry())
+            .isTooEarlyFor(getFollowerId(), member -> storedBy(member) >= entry.getIndex());
+  }
+
+  private long storedBy(RaftPeerId member) {
+    if (member.equals(getServer().getId())) {
+      return getRaftLog().getFlushIndex();
+    }
+    var sender = all.get(member);
+    return sender != null && sender.isRunning() ? sender.getFollower().getMatchIndex() : -1;
+  }
+
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return (GrpcServicesImpl) JointElections.unwrap(getServer().getRaftServer());
   }
 
   @Override

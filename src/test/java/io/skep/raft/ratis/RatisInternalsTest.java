@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
  * raft.ratis} depends on without an API that promises it.
  *
  * <p>Then read what has changed in the classes that the failure names, compare it with {@code
- * docs/upstream.md}, run {@code ManagersTest} and {@code DeposedLeaderTest}, and put the new
- * digests here.
+ * docs/upstream.md}, run {@code ManagersTest}, {@code InterruptedChangeTest} and {@code
+ * DeposedLeaderTest}, and put the new digests here.
  */
 final class RatisInternalsTest {
   /** The first 12 digits of the SHA-256 of each class file in Ratis 3.3.0. */
@@ -31,6 +31,7 @@ final class RatisInternalsTest {
       af1788a91bd5 server.raftlog.segmented.SegmentedRaftLogReader
       620e23796ce5 server.storage.RaftStorageDirectoryImpl
       7c1ceb935556 server.storage.RaftStorageMetadataFileImpl
+      d1ebddab55b5 server.impl.LeaderElection
       469c7b0751e4 server.impl.LeaderStateImpl
       155c0da2d94a server.impl.RaftServerImpl
       b341f41a18c0 server.impl.VoteContext

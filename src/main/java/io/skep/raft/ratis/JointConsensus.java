@@ -1,0 +1,56 @@
+package io.skep.raft.ratis;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * The rules that let a group elect a leader while one member is added or removed.
+ *
+ * <p>Ratis then wants a majority of the old members and one of the new, but the member that comes
+ * or goes may refuse to vote. With a difference of one member, any majority of the old overlaps any
+ * of the new. A majority of the others is therefore enough, as in Raft's single-server change.
+ *
+ * @param before the old members; empty unless a change is in progress
+ * @param after the new members
+ */
+record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
+  static JointConsensus of(RaftConfiguration members) {
+    return new JointConsensus(ids(members.getPreviousPeers()), ids(members.getCurrentPeers()));
+  }
+
+  static JointConsensus of(RaftConfigurationProto entry) {
+    return new JointConsensus(
+        ids(ProtoUtils.toRaftPeers(entry.getOldPeersList())),
+        ids(ProtoUtils.toRaftPeers(entry.getPeersList())));
+  }
+
+  private static Set<RaftPeerId> ids(Collection<RaftPeer> peers) {
+    return peers.stream().map(RaftPeer::getId).collect(Collectors.toSet());
+  }
+
+  /** Whether this member is the only one that comes or goes, so that its vote is not needed. */
+  boolean changesOnly(RaftPeerId member) {
+    var changed = new HashSet<>(before);
+    changed.addAll(after);
+    changed.removeIf(one -> before.contains(one) && after.contains(one));
+    return !before.isEmpty() && changed.equals(Set.of(member));
+  }
+
+  /**
+   * Whether this member must not get the joint entry yet. One that leaves stops voting when it has
+   * the entry, and the others need its vote until a majority of them has the entry too.
+   */
+  boolean isTooEarlyFor(RaftPeerId member, Predicate<RaftPeerId> hasStored) {
+    return changesOnly(member)
+        && before.contains(member)
+        && after.stream().filter(hasStored).count() <= after.size() / 2;
+  }
+}

@@ -1,0 +1,107 @@
+package io.skep.raft.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link JointConsensus} to Ratis's elections. It wraps a member's transport, and counts
+ * the vote that is not needed as given.
+ */
+public final class JointElections implements InvocationHandler {
+  private final RaftServer server;
+  private final GrpcServices transport;
+
+  private JointElections(RaftServer server, GrpcServices transport) {
+    this.server = server;
+    this.transport = transport;
+  }
+
+  static GrpcServices wrap(RaftServer server, GrpcServices transport) {
+    return (GrpcServices)
+        Proxy.newProxyInstance(
+            GrpcServices.class.getClassLoader(),
+            new Class<?>[] {GrpcServices.class},
+            new JointElections(server, transport));
+  }
+
+  /** Ratis's own transport of this server. */
+  static RaftServerRpc unwrap(RaftServer server) {
+    var rpc = server.getServerRpc();
+    return rpc instanceof Proxy && Proxy.getInvocationHandler(rpc) instanceof JointElections wrapper
+        ? wrapper.transport
+        : rpc;
+  }
+
+  /**
+   * Lets a member vote that has restarted in the middle of its addition. Ratis would have it wait
+   * for a leader, which others that are past the joint entry may be unable to elect without it.
+   */
+  public static void resume(RaftServer.Division member) {
+    synchronized (member) {
+      if (member.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+          && JointConsensus.of(member.getRaftConf()).after().contains(member.getId())) {
+        try {
+          var start = member.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
+          start.setAccessible(true);
+          start.invoke(member, RaftPeerRole.FOLLOWER);
+        } catch (ReflectiveOperationException e) {
+          throw new IllegalStateException("this version of Ratis starts members differently", e);
+        }
+      }
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    if (arguments != null
+        && arguments[0] instanceof RequestVoteRequestProto request
+        && isNeedless(request)) {
+      return vote(request, true);
+    }
+    try {
+      return method.invoke(transport, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+  }
+
+  private boolean isNeedless(RequestVoteRequestProto request) throws IOException {
+    var header = request.getServerRequest();
+    for (var group : server.getGroupIds()) {
+      if (group.toByteString().equals(header.getRaftGroupId().getId())) {
+        return JointConsensus.of(server.getDivision(group).getRaftConf())
+            .changesOnly(RaftPeerId.valueOf(header.getReplyId()));
+      }
+    }
+    return false;
+  }
+
+  /** The reply to a request for a vote. */
+  static RequestVoteReplyProto vote(RequestVoteRequestProto request, boolean granted) {
+    var asking = request.getServerRequest();
+    return RequestVoteReplyProto.newBuilder()
+        .setServerReply(
+            RaftRpcReplyProto.newBuilder()
+                .setRequestorId(asking.getRequestorId())
+                .setReplyId(asking.getReplyId())
+                .setRaftGroupId(asking.getRaftGroupId())
+                .setCallId(asking.getCallId())
+                .setSuccess(granted))
+        .setTerm(request.getCandidateTerm())
+        .build();
+  }
+}
