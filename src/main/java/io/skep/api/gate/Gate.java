@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -144,17 +145,19 @@ public final class Gate {
   /** Waits while a manager is starting, instead of refusing the request. */
   private CompletionStage<ApiResponse> begun(Supplier<CompletionStage<ApiResponse>> answer) {
     return isBeginning()
-        ? begun(System.nanoTime() + READING.toNanos()).thenCompose(known -> answer.get())
+        ? waitWhile(this::isBeginning, System.nanoTime() + READING.toNanos())
+            .thenCompose(known -> answer.get())
         : answer.get();
   }
 
-  private CompletionStage<Void> begun(long deadline) {
-    return !isBeginning() || System.nanoTime() - deadline > 0
+  /** Completes when a condition has ended, or at this {@link System#nanoTime}. */
+  public static CompletionStage<Void> waitWhile(BooleanSupplier condition, long deadline) {
+    return !condition.getAsBoolean() || System.nanoTime() - deadline > 0
         ? CompletableFuture.completedStage(null)
         : CompletableFuture.runAsync(
                 () -> {},
                 CompletableFuture.delayedExecutor(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS))
-            .thenCompose(later -> begun(deadline));
+            .thenCompose(later -> waitWhile(condition, deadline));
   }
 
   private boolean isBeginning() {

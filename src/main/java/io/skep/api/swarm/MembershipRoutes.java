@@ -16,7 +16,9 @@ import io.skep.api.resource.Mutations;
 import io.skep.ca.UnlockKey;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.model.EntityKind;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Reachability;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,8 @@ public final class MembershipRoutes {
   private static final String LOCKED_LEAVE =
       "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this"
           + " message.";
+
+  private static final Duration DEMOTION = Duration.ofSeconds(20);
 
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
@@ -84,6 +88,14 @@ public final class MembershipRoutes {
 
   private CompletionStage<ApiResponse> leave(ApiRequest request) {
     boolean force = request.query().flag("force");
+    // "docker node demote" returns before the node has become a worker.
+    return force || !isDemoted()
+        ? leave(request, force)
+        : Gate.waitWhile(this::isDemoted, System.nanoTime() + DEMOTION.toNanos())
+            .thenCompose(_ -> leave(request, false));
+  }
+
+  private CompletionStage<ApiResponse> leave(ApiRequest request, boolean force) {
     gate.requireAny();
     if (!force && lifecycle.state() == LocalNodeState.LOCKED) {
       throw new ApiException(503, LOCKED_LEAVE);
@@ -102,7 +114,19 @@ public final class MembershipRoutes {
         .thenApply(done -> ApiResponse.empty(200));
   }
 
-  private static String whyStay(ActiveSwarm swarm) {
+  /** Whether this node should be a worker, but still runs as a manager. */
+  private boolean isDemoted() {
+    return lifecycle
+        .manager()
+        .flatMap(swarm -> lifecycle.node().flatMap(swarm.view().current()::node))
+        .filter(node -> NodeRole.WORKER.is(node.value().spec().role()))
+        .isPresent();
+  }
+
+  private String whyStay(ActiveSwarm swarm) {
+    if (isDemoted()) {
+      return MANAGER + "Its demotion has not finished yet. Check `skep health`, and try again.";
+    }
     List<ManagerStatus> managers =
         swarm.view().current().nodes().values().stream()
             .map(node -> node.value().managerStatus())
