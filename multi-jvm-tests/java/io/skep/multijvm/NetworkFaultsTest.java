@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -140,6 +142,25 @@ final class NetworkFaultsTest {
     assertThat(check().out().lines().skip(1))
         .hasSize(2)
         .anyMatch(line -> line.contains("on path0: ethtool -K eth0 tx-checksum-ip-generic off"));
+  }
+
+  /** The node removes the network after each task, and makes it anew for the next one. */
+  @Test
+  void aCrashLoopIsNotTakenForAChangeBySomebodyElse() {
+    var docker = swarm.docker(0);
+    docker.ok("network", "create", "-d", "overlay", "lonely");
+    int known = swarm.daemon(0).log().length();
+    String options = "--network lonely --constraint node.role==manager --restart-delay 2s";
+    docker.ok(("service create -d --name crash " + options + " busybox sleep 1").split(" "));
+    Set<String> tasks = new HashSet<>();
+    await()
+        .atMost(SOON.multipliedBy(2))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> tasks.addAll(docker.lines("service", "ps", "-q", "crash")) && tasks.size() > 10);
+    String log = swarm.daemon(0).log().substring(known);
+    docker.ok("service", "rm", "crash");
+    assertThat(log).doesNotContain("repaired network settings");
   }
 
   @Test

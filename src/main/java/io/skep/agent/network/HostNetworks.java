@@ -29,6 +29,7 @@ final class HostNetworks implements Closeable {
   private final StandIn standIn = new StandIn();
   private final ContainerNames names = new ContainerNames(standIn);
   private @Nullable WantedNetworks before;
+  private List<Integer> bridges = List.of();
   private Connections connections = Connections.NONE;
   private @Nullable KernelMonitor monitor;
 
@@ -79,9 +80,12 @@ final class HostNetworks implements Closeable {
     if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
       return List.of();
     }
-    List<String> differences = write(wanted, layout.host(), now, look);
-    boolean repaired = !differences.isEmpty() && wanted.equals(before);
+    // A bridge that was made anew has the same name, but has lost its VXLAN device.
+    boolean same = layout.bridges().equals(bridges);
+    List<String> differences = write(wanted, layout.host(), now, look || !same);
+    boolean repaired = same && wanted.equals(before);
     before = wanted;
+    bridges = layout.bridges();
     monitor(!wanted.equals(WantedNetworks.NONE));
     Connections reachable = connections.next(endpoints, here);
     Map<Long, Set<String>> namespaces = new HashMap<>();

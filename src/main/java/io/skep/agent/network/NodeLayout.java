@@ -35,6 +35,14 @@ record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) 
     return new NodeLayout(networks, gateways, host);
   }
 
+  /** The kernel's numbers of the bridges. They change when the engine makes a network anew. */
+  List<Integer> bridges() {
+    return networks.stream()
+        .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
+        .map(Links.Link::index)
+        .toList();
+  }
+
   /** The addresses of the host at which the containers of old networks ask for names. */
   Set<String> hostNameServers() {
     Set<String> addresses = new TreeSet<>();
