@@ -183,11 +183,12 @@ final class StandIn {
       names.close();
     }
     for (ProcessHandle process : ProcessHandle.allProcesses().filter(StandIn::isLeft).toList()) {
-      process.destroy();
+      // A JVM that ends in order keeps its sockets for a while, and would swallow questions.
+      process.destroyForcibly();
       try {
         process.onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
-        process.destroyForcibly();
+        LOG.debug("the stand-in {} has not ended yet", process.pid(), e);
       }
     }
     ProbeResponder.removeTable();
