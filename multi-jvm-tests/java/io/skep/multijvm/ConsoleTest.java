@@ -103,6 +103,21 @@ final class ConsoleTest {
 
   /** Terraform waits for each container of a service that it has removed, but not for long. */
   @Test
+  void aSlotThatWaitsForItsRestartHasTheLogOfItsLastRun() {
+    service("crash --restart-delay 1h", "echo no database; exit 1");
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                docker
+                    .ok("service", "ps", "--format", "{{.CurrentState}}", "crash")
+                    .contains("Ready"));
+    String log = docker.ok("logs", "crash.1");
+    docker.ok("service", "rm", "crash");
+    assertThat(log).isEqualTo("no database");
+  }
+
+  @Test
   void nobodyWaitsForTheContainerOfARemovedServiceOnAnotherNode() {
     service("slow --constraint node.role==worker --stop-grace-period 1m", "sleep 9999");
     await().atMost(SOON).until(() -> docker.run("top", "slow.1").exit() == 0);

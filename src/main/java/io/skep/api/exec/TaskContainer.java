@@ -55,7 +55,8 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
 
   /**
    * Finds a container by the start of its id, its name, or its slot: {@code web.1} or {@code
-   * web.HOSTNAME}. In a slot the one that runs counts, else the newest.
+   * web.HOSTNAME}. In a slot the one that runs counts, else the newest that has run, else the
+   * newest.
    *
    * @throws ApiException 400 if several ids match
    */
@@ -86,6 +87,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
         .filter(each -> each.name.equals(asked) || each.isIn(view, parts[1]))
         .max(
             Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
+                .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
                 .thenComparing(each -> each.task.createdAt()));
   }
 
