@@ -12,6 +12,8 @@ import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
 import io.skep.protocol.login.NodeLogins;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -213,6 +215,16 @@ public final class EngineProxy implements PassThrough {
         503,
         "Cannot connect to the Docker daemon at "
             + client.address()
-            + ". Is the docker daemon running?");
+            + ". Is the docker daemon running?"
+            + place());
+  }
+
+  /** The request may have come through another node, whose engine has the same address. */
+  private static String place() {
+    try {
+      return " (on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() + ")";
+    } catch (IOException _) {
+      return "";
+    }
   }
 }

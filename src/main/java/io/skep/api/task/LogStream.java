@@ -1,7 +1,9 @@
 package io.skep.api.task;
 
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -208,12 +211,14 @@ final class LogStream implements ViewListener {
   private final class TaskSink implements TaskLogs.Sink {
     private final TaskId id;
     private final LogOptions options;
+    private final @Nullable NodeId node;
     private final String origin;
     private volatile @Nullable Instant last;
 
     TaskSink(Next next) {
       this.id = next.id();
       this.options = next.options();
+      this.node = next.task().nodeId();
       this.origin =
           "com.docker.swarm.node.id="
               + next.task().nodeId()
@@ -233,7 +238,14 @@ final class LogStream implements ViewListener {
 
     @Override
     public void end(@Nullable String error) {
-      ended(() -> progress.ended(id, error));
+      ended(() -> progress.ended(id, error == null ? null : error + place()));
+    }
+
+    private String place() {
+      return Optional.ofNullable(node)
+          .flatMap(swarm.view().current()::node)
+          .map(found -> " (on " + ObjectLookup.hostname(found.value()) + ")")
+          .orElse("");
     }
 
     @Override

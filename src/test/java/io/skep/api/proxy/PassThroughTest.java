@@ -12,6 +12,7 @@ import io.skep.api.http.RawClient;
 import io.skep.api.http.message.RequestHead;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -282,6 +283,7 @@ final class PassThroughTest {
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.body())
         .contains("Cannot connect to the Docker daemon at " + engine.address())
+        .contains("(on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() + ")")
         .contains("Is the docker daemon running?");
     try (RawClient next = facade.client()) {
       assertThat(next.get("/own").body()).isEqualTo("own");

@@ -1,5 +1,6 @@
 package io.skep.api.task;
 
+import static io.skep.simulation.Specs.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.LeaderClient;
 import io.skep.command.Commands;
 import io.skep.diagnosis.network.NetworkCheck;
+import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.task.TaskCommand.AssignTask;
@@ -170,6 +172,23 @@ final class LogStreamTest {
     feed();
 
     assertThat(strings(stream(true))).containsExactly("Error grabbing logs: no reading\n");
+  }
+
+  @Test
+  void anErrorNamesTheHostOfTheTask() {
+    world.node(
+        "n1",
+        new JoinNode(
+            Specs.node("active"),
+            description("alpha", 1),
+            io.skep.simulation.Specs.status(true),
+            null));
+    service();
+    running("mute1");
+    feed();
+
+    assertThat(strings(stream(false)))
+        .containsExactly("Error grabbing logs: no reading (on alpha)\n");
   }
 
   @Test
