@@ -57,6 +57,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     long countedAt;
     long nextTrace;
     long held;
+    long heldAt;
     String last = "";
 
     Series(long now) {
@@ -138,6 +139,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     its.renew(now);
     if (its.allowed <= 0 || its.held > 0) {
       its.last = line;
+      its.heldAt = now;
       if (its.held++ == 0) {
         inAMinute.execute(() -> log(logger, kind.level(), summary(its)));
       }
@@ -156,9 +158,9 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     series.allowed = Math.max(0, series.allowed - 1);
     long held = series.held;
     series.held = 0;
-    return held == 1
-        ? series.last
-        : "%s (the last of %d such messages in a minute)".formatted(series.last, held);
+    long age = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - series.heldAt);
+    String count = held == 1 ? "" : " (the last of %d such messages in a minute)".formatted(held);
+    return "%s%s (%d s ago)".formatted(series.last, count, age);
   }
 
   private static void log(Logger logger, Level level, String line) {

@@ -60,7 +60,10 @@ final class RepeatedMessagesTest {
     assertThat(written.list).filteredOn(event -> event.getThrowableProxy() != null).hasSize(1);
     assertThat(lines().get(1)).isEqualTo("cannot write file1: " + full);
     assertThat(lines().getLast())
-        .isEqualTo("cannot write file99: " + full + " (the last of 100 such messages in a minute)");
+        .isEqualTo(
+            "cannot write file99: "
+                + full
+                + " (the last of 100 such messages in a minute) (60 s ago)");
     assertThat(written.list).allMatch(event -> event.getLevel().equals(Level.WARN));
   }
 
