@@ -178,7 +178,7 @@ final class StandIn {
 
   /** Ends all that stood in, as this node answers now. Release 0.2.0 left several processes. */
   static void relieve() throws InterruptedException, IOException {
-    for (Closeable names : LINGERING) {
+    for (Closeable names : List.copyOf(LINGERING)) {
       LINGERING.remove(names);
       names.close();
     }
