@@ -107,6 +107,7 @@ public final class Daemon implements AutoCloseable {
     AtomicReference<@Nullable Daemon> running = new AtomicReference<>();
     Thread stop = new Thread(() -> stop(running.get()), "skep-stop");
     Runtime.getRuntime().addShutdownHook(stop);
+    CarrierWatchdog.start(Duration.ofSeconds(5));
     try {
       running.set(start(options));
     } finally {

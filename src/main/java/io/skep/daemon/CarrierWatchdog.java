@@ -1,0 +1,59 @@
+package io.skep.daemon;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds carrier threads while no virtual thread can run. One that waits while it loads a class keeps
+ * its carrier. If all carriers wait like that for another virtual thread, the JVM is deadlocked.
+ */
+final class CarrierWatchdog {
+  private static final Logger LOG = LoggerFactory.getLogger(CarrierWatchdog.class);
+
+  /** The JVM's own limit. */
+  private static final int MOST_CARRIERS = 256;
+
+  private CarrierWatchdog() {}
+
+  /** Checks at this interval, and waits as long for a virtual thread. An interrupt ends it. */
+  static Thread start(Duration patience) {
+    return Thread.ofPlatform().daemon().name("carrier-watchdog").start(() -> watch(patience));
+  }
+
+  private static void watch(Duration patience) {
+    try {
+      while (true) {
+        if (!virtualThreadRuns(patience)) {
+          addCarriers(patience);
+        }
+        Thread.sleep(patience);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean virtualThreadRuns(Duration patience) throws InterruptedException {
+    return Thread.startVirtualThread(() -> {}).join(patience);
+  }
+
+  private static void addCarriers(Duration patience) throws InterruptedException {
+    var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    int usual = scheduler.getParallelism();
+    try {
+      do {
+        scheduler.setParallelism(Math.min(MOST_CARRIERS, 4 * scheduler.getParallelism()));
+        // The pool starts a carrier only for new work. The second try follows all that has waited.
+        var _ = virtualThreadRuns(patience);
+        Thread.sleep(patience);
+      } while (!virtualThreadRuns(patience));
+    } finally {
+      scheduler.setParallelism(usual);
+    }
+    // Not earlier, as logging may load classes.
+    LOG.info("virtual threads were stalled, and went on with additional carrier threads");
+  }
+}
