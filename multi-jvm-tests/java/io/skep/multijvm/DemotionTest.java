@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,25 @@ final class DemotionTest {
     leader.start();
     swarm.docker(swarm.leader()).ok("node", "promote", demoted.name());
     awaitFourManagers();
+  }
+
+  @Test
+  void theNodeLeavesWithoutItsEngineAndJoinsAgain() {
+    Member sick = swarm.followers().getFirst();
+    var docker = swarm.docker(swarm.leader());
+    docker.ok(
+        "service create -q --name web --mode global -p 80:80 --init busybox sleep 9999".split(" "));
+    docker.ok("node", "demote", sick.name());
+    sick.host().stopEngine();
+    assertThat(swarm.docker(sick).run("swarm", "leave").err()).contains("has left the swarm");
+    NetworkRound.await(
+        "the node's removal", () -> docker.run("node", "rm", sick.name()).exit() == 0);
+    assertThat(swarm.docker(sick).run("swarm", "init").err()).contains("not finished leaving");
+    docker.ok("service", "rm", "web");
+    sick.host().startEngine();
+    swarm.join(sick.name(), "manager", swarm.leader());
+    awaitFourManagers();
+    assertThat(sick.host().docker().ok("ps", "-aq")).isEmpty();
   }
 
   @ParameterizedTest

@@ -87,11 +87,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
             data,
             system,
             new SwarmJoiner.SwarmOperations(
-                () -> place().requireOutside(),
-                this::enter,
-                this::leave,
-                this::around,
-                this::later));
+                this::requireOutside, this::enter, this::leave, this::around, this::later));
   }
 
   /** Sets the API that executes requests forwarded by other managers. Must be called first. */
@@ -275,8 +271,13 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return CompletableFuture.supplyAsync(() -> make(request, meta), changes);
   }
 
-  private NodeId make(SwarmInit request, Meta meta) {
+  private void requireOutside() {
     place().requireOutside();
+    SwarmLeave.requireFinished(data, around());
+  }
+
+  private NodeId make(SwarmInit request, Meta meta) {
+    requireOutside();
     hasFounded = true;
     try {
       data.dropUnfinishedSwarm();

@@ -3,6 +3,7 @@ package io.skep.daemon.swarm;
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
+import io.skep.agent.engine.EngineException;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
@@ -21,7 +22,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -34,6 +37,9 @@ final class SwarmLeave {
   /** The time limit for removing the containers. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /** After this time, the removal goes on only if the engine runs. */
+  private static final long CHECK_SECONDS = 5;
+
   /** How long to wait until the agent has announced that it stops. */
   private static final Duration STOPPING = Duration.ofSeconds(1);
 
@@ -44,13 +50,21 @@ final class SwarmLeave {
   /**
    * Makes the agent stop and remove all of its tasks; returns when they are gone.
    *
+   * @param checkEngine throws if it is no use to wait any longer
    * @throws StartupException if some could not be removed
    */
-  static void removeContainers(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
+  private static void removeContainers(
+      ActorRef<AgentMessage> agent, ActorSystem<?> actors, Runnable checkEngine) {
+    var removed =
+        AskPattern.ask(agent, Agent.Leave::new, LIMIT, actors.scheduler()).toCompletableFuture();
+    var later =
+        CompletableFuture.delayedExecutor(
+            CHECK_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread);
+    var checked = CompletableFuture.runAsync(checkEngine, later);
     try {
-      AskPattern.ask(agent, Agent.Leave::new, LIMIT, actors.scheduler())
-          .toCompletableFuture()
-          .join();
+      CompletableFuture.anyOf(removed, checked).join();
+      checked.cancel(false);
+      removed.join();
     } catch (CompletionException e) {
       throw new StartupException(
           "could not remove all containers of this node, which has left the swarm all the same; make sure that the Docker Engine answers, and restart Skep's daemon to finish",
@@ -82,8 +96,10 @@ final class SwarmLeave {
     try {
       state.markLeft(data.swarm());
       if (in != null) {
-        removeContainers(in.context().agent(), in.node().actors());
-        in.close();
+        try (in) {
+          removeContainers(
+              in.context().agent(), in.node().actors(), around.options().containers()::describe);
+        }
       } else {
         finish(state, around);
       }
@@ -101,6 +117,19 @@ final class SwarmLeave {
       data.keepLeftSwarm(left.get().clusterId().value(), around.clock().instant());
     }
     return left.isPresent();
+  }
+
+  /** Like {@link #resume}, for a client that wants this node in another swarm. */
+  static void requireFinished(DataDirectory data, NodeDependencies around) {
+    try {
+      if (SwarmState.readLeft(data.swarm()).isPresent()) {
+        var _ = around.options().containers().describe();
+        resume(data, around);
+      }
+    } catch (EngineException | IOException | StartupException e) {
+      throw new ApiException(
+          503, "this node has not finished leaving its last swarm: " + e.getMessage());
+    }
   }
 
   /** Removes the containers when the node is not running. Only starts its agent. */
@@ -131,7 +160,8 @@ final class SwarmLeave {
                   around.folder().resolve("agent"),
                   around.migration(),
                   around.clock()));
-      removeContainers(agent, node.actors());
+      // At the start of a host, the engine may come later.
+      removeContainers(agent, node.actors(), () -> {});
     }
   }
 }
