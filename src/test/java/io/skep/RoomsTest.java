@@ -347,6 +347,7 @@ final class RoomsTest {
     assertThat(using(WAITING, in("daemon.*")))
         .as("this node's start, and its own log, membership and connections")
         .containsOnly(
+            "daemon.CarrierWatchdog",
             "daemon.RepeatedMessages",
             "daemon.manager.LeaderAnnouncer",
             "daemon.manager.ManagerSystem",
@@ -366,6 +367,7 @@ final class RoomsTest {
             "daemon.swarm.PendingJoin",
             "daemon.swarm.RaftGroupJoin",
             "daemon.swarm.SwarmHost",
+            "daemon.swarm.SwarmLeave",
             "daemon.warmup.StartupCacheTraining",
             "daemon.warmup.WorkerTraining");
   }
