@@ -115,7 +115,9 @@ final class InterruptedChangeTest {
     deliverJointTo(List.of("a"));
     var _ = managers.leader().managers().add("x", managers.address("x"));
     awaitStuck();
+    managers.stop("x");
     killLeader();
+    managers.start("x", Start.JOIN);
     assertWrites();
   }
 

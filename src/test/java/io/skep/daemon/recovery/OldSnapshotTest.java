@@ -117,8 +117,6 @@ final class OldSnapshotTest {
     lagging.api().create("later");
 
     whole.start();
-    // Both logs may end at the same term and index. Then only an entry shows the difference.
-    lagging.api().create("newest");
 
     eventually(() -> assertThat(whole.health("journal")).contains("A manager was put back"));
     eventually(() -> assertThat(lagging.api().skep("health").out()).contains("It keeps them"));
