@@ -38,6 +38,14 @@ final class Applier {
     return known != null ? known : store.head(persistenceId);
   }
 
+  /** The latest opened term with its leader; empty if the store lacks that event. */
+  Optional<TermOpened> lastOpened() {
+    String id = TermOpened.PERSISTENCE_ID;
+    return store
+        .event(store.indexOf(id, head(id).highest()))
+        .map(row -> TermOpened.read(row.body().payload().sealed()));
+  }
+
   /** Reloads the state from the store after it was reopened. */
   void reload() {
     heads.clear();

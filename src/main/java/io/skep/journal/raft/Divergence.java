@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.TermOpened;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -24,6 +25,12 @@ final class Divergence {
                 entry ->
                     isOutOfOrder(entry.getTerm(), entry.getIndex(), store)
                         || hasSecondLeader(entry, store));
+  }
+
+  /** Whether another member has opened this leader's term. A heartbeat is enough to show that. */
+  static boolean isShownBy(AppendEntriesRequestProto request, TermOpened opened) {
+    return request.getLeaderTerm() == opened.term()
+        && !request.getServerRequest().getRequestorId().toStringUtf8().equals(opened.node());
   }
 
   /** Terms never fall along one log. */

@@ -1,5 +1,8 @@
 package io.skep.journal.raft;
 
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.TermOpened;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +39,7 @@ final class JournalStateMachine extends BaseStateMachine {
   private final Checkpoints checkpoints;
   private final Listener listener;
   private volatile boolean hasDiverged;
+  private volatile TermOpened opened = new TermOpened(0, "");
 
   JournalStateMachine(Applier applier, Checkpoints checkpoints, Listener listener) {
     this.applier = applier;
@@ -90,12 +94,23 @@ final class JournalStateMachine extends BaseStateMachine {
   boolean mayAppend(AppendEntriesRequestProto request) {
     // The store is read first: a leader of the term that is read after it has all its entries.
     if (!hasDiverged
-        && Divergence.isShownBy(request, applier.state())
+        && (Divergence.isShownBy(request, applier.state()) || isSecondLeader(request))
         && request.getLeaderTerm() >= currentTerm()) {
       hasDiverged = true;
       listener.diverged();
     }
     return !hasDiverged;
+  }
+
+  private boolean isSecondLeader(AppendEntriesRequestProto request) {
+    try {
+      if (opened.term() != applier.state().openTerm()) {
+        applier.lastOpened().ifPresent(term -> opened = term);
+      }
+      return Divergence.isShownBy(request, opened);
+    } catch (StoreFailedException | EventUnreadableException | JournalUnavailableException e) {
+      return false; // The next entry shows it too.
+    }
   }
 
   private long currentTerm() {

@@ -3,10 +3,12 @@ package io.skep.journal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.LogStart;
+import io.skep.journal.TermOpened;
 import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -45,6 +47,20 @@ final class DivergenceTest {
     assertThat(diverges(5, OPENER, WRITE)).isFalse();
     assertThat(diverges(4, OTHER, WRITE)).isFalse();
     assertThat(diverges(5, OTHER, new Operation.OpenTerm(5, "m2", 0))).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, m1, false", "5, m2, true", "6, m2, false", "4, m2, false"})
+  void aHeartbeatOfAnotherMemberInTheOpenTermShowsASecondLeader(
+      long term, String leader, boolean diverges) {
+    var heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setLeaderTerm(term)
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(leader)));
+
+    assertThat(Divergence.isShownBy(heartbeat.build(), new TermOpened(5, "m1")))
+        .isEqualTo(diverges);
   }
 
   private static boolean diverges(long term, UUID writer, Operation operation) {
