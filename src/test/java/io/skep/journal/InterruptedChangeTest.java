@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -36,6 +38,7 @@ final class InterruptedChangeTest {
   @TempDir Path dir;
   private TestManagers managers;
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean completed = new AtomicBoolean();
 
   @AfterEach
   void stop() {
@@ -57,6 +60,11 @@ final class InterruptedChangeTest {
         (to, from, arguments) -> {
           var request = (AppendEntriesRequestProto) arguments[1];
           for (var entry : request.getEntriesList()) {
+            if (!from.toString().equals("lead")
+                && entry.hasConfigurationEntry()
+                && entry.getConfigurationEntry().getOldPeersCount() == 0) {
+              completed.set(true);
+            }
             if (from.toString().equals("lead")
                 && !request.getInitializing()
                 && entry.hasConfigurationEntry()
@@ -108,17 +116,43 @@ final class InterruptedChangeTest {
     assertThat(membersAt("x")).containsExactlyInAnyOrder("lead", "a", "b", "x");
   }
 
-  @Test
-  void twoOfThreeGoOnDuringAnAddition() throws IOException {
+  /** The next leader completes the change, and then has no majority without the new member. */
+  @ParameterizedTest
+  @CsvSource({"a, true", "a b, false", "a x, true"})
+  void threeOfFourGoOnDuringAnAddition(String receivers, boolean restarts) throws IOException {
     start("lead", "a", "b");
     managers.start("x", Start.JOIN);
-    deliverJointTo(List.of("a"));
+    deliverJointTo(List.of(receivers.split(" ")));
     var _ = managers.leader().managers().add("x", managers.address("x"));
     awaitStuck();
-    managers.stop("x");
+    if (restarts) {
+      managers.stop("x");
+    } else {
+      managers.cutOff("x");
+    }
     killLeader();
-    managers.start("x", Start.JOIN);
+    var survivor = managers.get("a").managers();
+    Awaitility.await()
+        .atMost(LONG.multipliedBy(45))
+        .during(LONG)
+        .until(() -> completed.get() && survivor.leader().isEmpty());
+    if (restarts) {
+      managers.start("x", Start.JOIN);
+    } else {
+      managers.heal();
+    }
     assertWrites();
+    managers.awaitSame();
+    assertThat(membersAt("x")).containsExactlyInAnyOrder("lead", "a", "b", "x");
+  }
+
+  @Test
+  void aNewMemberCanLeadAtOnce() throws IOException {
+    start("lead", "a", "b");
+    managers.join("x");
+    TestManagers.await(managers.leader().managers().transferLeadership("x"));
+    assertWrites();
+    assertThat(managers.leaderName()).isEqualTo("x");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.skep.raft.group;
 
 import io.skep.raft.GroupConfig;
-import io.skep.raft.ratis.JointElections;
+import io.skep.raft.ratis.JoiningMember;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.LeaderFailureDetector;
 import io.skep.raft.ratis.LogCorruptException;
@@ -90,7 +90,8 @@ public final class ManagerGroup implements AutoCloseable {
     var id = RaftGroupId.valueOf(config.group());
     var properties = RaftSettings.of(config, storage.isSole(config));
     var lines = new LeaderConnections();
-    var parameters = RaftSettings.parameters(config, lines, guard);
+    var joining = new JoiningMember();
+    var parameters = RaftSettings.parameters(config, lines, guard, joining);
     var senders = PeerRpc.Senders.of(parameters);
     var founders =
         config.start() == GroupConfig.Start.JOIN
@@ -109,8 +110,9 @@ public final class ManagerGroup implements AutoCloseable {
                     : RaftStorage.StartupOption.FORMAT)
             .build();
     try {
+      joining.watch(server.getDivision(id));
       start(server);
-      JointElections.resume(server.getDivision(id));
+      joining.resume();
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;

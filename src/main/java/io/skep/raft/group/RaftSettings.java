@@ -1,6 +1,7 @@
 package io.skep.raft.group;
 
 import io.skep.raft.GroupConfig;
+import io.skep.raft.ratis.JoiningMember;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.PeerRpc;
 import io.skep.raft.ratis.PeerTls;
@@ -155,12 +156,15 @@ final class RaftSettings {
   }
 
   /** The settings that are objects: the TLS configuration and the listener for connections. */
-  static Parameters parameters(GroupConfig config, LeaderConnections lines, RequestGuard guard) {
+  static Parameters parameters(
+      GroupConfig config, LeaderConnections lines, RequestGuard guard, JoiningMember joining) {
     var parameters = new Parameters();
     config
         .listen()
         .ifPresent(
-            listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines, guard));
+            listen ->
+                PeerTls.secure(
+                    parameters, config.self(), listen.security(), lines, guard, joining));
     return parameters;
   }
 }

@@ -6,14 +6,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,25 +41,6 @@ public final class JointElections implements InvocationHandler {
     return rpc instanceof Proxy && Proxy.getInvocationHandler(rpc) instanceof JointElections wrapper
         ? wrapper.transport
         : rpc;
-  }
-
-  /**
-   * Lets a member vote that has restarted in the middle of its addition. Ratis would have it wait
-   * for a leader, which others that are past the joint entry may be unable to elect without it.
-   */
-  public static void resume(RaftServer.Division member) {
-    synchronized (member) {
-      if (member.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
-          && JointConsensus.of(member.getRaftConf()).after().contains(member.getId())) {
-        try {
-          var start = member.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
-          start.setAccessible(true);
-          start.invoke(member, RaftPeerRole.FOLLOWER);
-        } catch (ReflectiveOperationException e) {
-          throw new IllegalStateException("this version of Ratis starts members differently", e);
-        }
-      }
-    }
   }
 
   @Override

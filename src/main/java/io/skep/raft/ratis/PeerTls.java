@@ -59,7 +59,8 @@ public final class PeerTls {
       String self,
       TransportSecurity security,
       LeaderConnections lines,
-      RequestGuard guard) {
+      RequestGuard guard,
+      JoiningMember joining) {
     prepare();
     LOADED.join(); // Two threads that initialize the same classes could wait for each other.
     var builder = GrpcTlsConfig.newBuilder();
@@ -81,6 +82,7 @@ public final class PeerTls {
             server
                 .sslContext(context)
                 .addTransportFilter(lines)
+                .intercept(joining)
                 .intercept(lines)
                 .intercept(guard)
                 .intercept(new PeerAuthenticator(self, security.peers())));

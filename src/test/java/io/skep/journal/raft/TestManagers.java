@@ -159,7 +159,7 @@ public final class TestManagers implements AutoCloseable {
     Objects.requireNonNull(relays.get(name)).breakAll();
   }
 
-  void heal() {
+  public void heal() {
     isolation.heal();
   }
 

@@ -1,0 +1,97 @@
+package io.skep.raft.ratis;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a member that is being added vote, but not stand, until its own log names it.
+ *
+ * <p>The others may count it before that, and need its vote if the leader fails. In Ratis it would
+ * either refuse to vote, or shut down at its election timeout.
+ */
+public final class JoiningMember implements ServerInterceptor {
+  private final AtomicLong committed = new AtomicLong(-1);
+  private volatile @Nullable MemberLifeCycle joining;
+
+  /** Sets the member, before its port opens. */
+  public void watch(RaftServer.Division member) {
+    joining = new MemberLifeCycle(member);
+  }
+
+  /** Makes it a full member if its log names it, as after a restart during its addition. */
+  public void resume() {
+    var member = waiting();
+    if (member != null) {
+      member.runIfAdded();
+    }
+  }
+
+  private @Nullable MemberLifeCycle waiting() {
+    var member = joining;
+    if (member != null && !member.isWaiting()) {
+      joining = null;
+    }
+    return joining;
+  }
+
+  private AppendEntriesRequestProto received(AppendEntriesRequestProto request) {
+    var member = waiting();
+    if (member == null) {
+      return request;
+    }
+    for (var info : request.getCommitInfosList()) {
+      committed.accumulateAndGet(info.getCommitIndex(), Math::max);
+    }
+    return member.isNamed() ? request : request.toBuilder().setInitializing(true).build();
+  }
+
+  private void vote(RequestVoteRequestProto request, Runnable answer) {
+    var member = waiting();
+    // A candidate that lacks committed entries may count on an earlier membership of this node.
+    if (member == null || request.getCandidateLastEntry().getIndex() < committed.get()) {
+      answer.run();
+    } else {
+      member.runIfAdded();
+      member.asVoter(answer);
+    }
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      private @Nullable RequestVoteRequestProto asked;
+
+      @Override
+      @SuppressWarnings("unchecked") // the message keeps its type
+      public void onMessage(Q message) {
+        if (message instanceof RequestVoteRequestProto request) {
+          asked = request;
+        } else if (message instanceof StartLeaderElectionRequestProto) {
+          resume();
+        }
+        super.onMessage(
+            message instanceof AppendEntriesRequestProto entries ? (Q) received(entries) : message);
+      }
+
+      // gRPC runs a method with a single request here.
+      @Override
+      public void onHalfClose() {
+        if (asked == null) {
+          super.onHalfClose();
+        } else {
+          vote(asked, super::onHalfClose);
+        }
+      }
+    };
+  }
+}
