@@ -162,7 +162,8 @@ public final class Gate {
 
   private boolean isBeginning() {
     return lifecycle.manager().isEmpty()
-        && lifecycle.localStatus().error().equals(LocalNodeStatus.UNREAD_WORDS);
+        && (!lifecycle.settled().toCompletableFuture().isDone()
+            || lifecycle.localStatus().error().equals(LocalNodeStatus.UNREAD_WORDS));
   }
 
   /**

@@ -74,6 +74,20 @@ final class GateTest {
     assertThatThrownBy(answer::join).hasMessageContaining(Gate.WORKER);
   }
 
+  /** It can win an election, and get the requests of other managers, before it has started. */
+  @Test
+  void aRequestWaitsForADaemonThatStarts() {
+    node.manages = false;
+    node.started = new CompletableFuture<>();
+    waiting.complete(null);
+    Handler services = request -> CompletableFuture.completedFuture(services());
+    var answer = gate.reading(services).handle(request()).toCompletableFuture();
+    assertThat(answer).isNotDone();
+    node.manages = true;
+    node.started.complete(true);
+    assertThat(answer.join().status()).isEqualTo(200);
+  }
+
   /** The leader knows nothing of the client's limits. */
   @Test
   void aLimitedListIsNeverPassedToTheLeader() {
@@ -109,6 +123,7 @@ final class GateTest {
     private final ActiveSwarm swarm;
     private final List<ApiRequest> reads = new ArrayList<>();
     private boolean manages = true;
+    private CompletableFuture<Boolean> started = CompletableFuture.completedFuture(true);
 
     Demoted(CompletionStage<Void> upToDate) {
       ActiveSwarm alone = GoldenSwarm.founded().manager().orElseThrow();
@@ -128,7 +143,7 @@ final class GateTest {
 
     @Override
     public CompletionStage<?> settled() {
-      return CompletableFuture.completedFuture(true);
+      return started;
     }
 
     @Override
