@@ -67,7 +67,7 @@ final class SwarmLeave {
       removed.join();
     } catch (CompletionException e) {
       throw new StartupException(
-          "could not remove all containers of this node, which has left the swarm all the same; make sure that the Docker Engine answers, and restart Skep's daemon to finish",
+          "could not remove all containers of this node, which has left the swarm all the same; make sure that the Docker Engine answers, and restart Skep's daemon or join a swarm to finish",
           e);
     }
   }
