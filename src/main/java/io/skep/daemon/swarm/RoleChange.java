@@ -46,7 +46,7 @@ final class RoleChange implements AutoCloseable {
    * @param rejoin is called when the node has left the group but should be a manager
    */
   synchronized void begin(SwarmManager self, Runnable rejoin) {
-    if (!stateFile.now().member()) {
+    if (!stateFile.now().member() || isLeftOut(self)) {
       threads.add(
           group.enterInTime(
               stateFile::now,
@@ -58,6 +58,13 @@ final class RoleChange implements AutoCloseable {
               }));
     }
     var _ = self.removed().thenRun(() -> awaitPromotion(rejoin));
+  }
+
+  /** Whether its own Raft log does not name it, as after a crash during its demotion. */
+  private boolean isLeftOut(SwarmManager self) {
+    var members = self.system().managers().members();
+    String id = stateFile.now().nodeId().value();
+    return !members.isEmpty() && members.stream().noneMatch(member -> member.id().equals(id));
   }
 
   /**

@@ -102,11 +102,13 @@ final class Host implements AutoCloseable {
     } else if (command.matches("docker node rm( --force)? \\w+")) {
       String path = "/nodes/" + last + "?force=" + command.contains("--force");
       return api().skep("api", "DELETE", path).orThrow();
-    } else if (command.matches("docker node demote \\w+")) {
+    } else if (command.matches("docker node (demote|promote) \\w+")) {
       JsonNode node = api().get("/nodes/" + last);
       return post(
           "/nodes/%s/update?version=%s".formatted(last, node.at("/Version/Index")),
-          ((ObjectNode) node.get("Spec")).put("Role", "worker").toString());
+          ((ObjectNode) node.get("Spec"))
+              .put("Role", command.contains(" demote ") ? "worker" : "manager")
+              .toString());
     }
     throw new AssertionError("a test cannot run: " + command);
   }
