@@ -31,7 +31,7 @@ final class ScriptsTest {
       }
       case $2 in
         Passes) report Passes ;;
-        Fails) report Fails '<failure/>' && exit 1 ;;
+        Fails) report Fails $'<failure message="no &quot;a&quot;" type="Error">\\n\\tat io.skep.A.t(A.java:7)' && exit 1 ;;
         Crashes) report Before && echo 'the JVM crashed' && exit 1 ;;
         Hangs) exec sleep 1000 ;;
       esac
@@ -63,6 +63,7 @@ final class ScriptsTest {
     assertThat(report.out())
         .contains("failed: Fails#t", "failed: b#run", "failed: c#run", "failed: step:breaks#run")
         .contains("the JVM crashed")
+        .contains("failed: Fails#t\n  Error: no \"a\"\n    at io.skep.A.t(A.java:7)\n")
         .endsWith("3 passed, 4 failed, 0 skipped\n");
   }
 
