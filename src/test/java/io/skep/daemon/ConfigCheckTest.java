@@ -72,6 +72,13 @@ final class ConfigCheckTest {
   }
 
   @Test
+  void anArchiveThatIsOffDoesNotExcuseSuchASlip() throws IOException {
+    Path file = file("skep.retention { archive = off, age = 6m }");
+    assertThat(check(file).exit()).isOne();
+    assertThat(retention(file).age()).isEmpty();
+  }
+
+  @Test
   void aDaemonStartsWithSuchASlipAndWarns() throws IOException {
     try (LocalDaemon daemon = new LocalDaemon(folder.resolve("data"), "skep.retention.age = 365")) {
       assertThat(daemon.skep("health").out())
@@ -90,6 +97,7 @@ final class ConfigCheckTest {
           skep.retention.age = 1h          | is below skep.api.key-memory
           skep.retention.refused-age = 6m  | means minutes
           skep.retention.size = 10 B       | next to no history
+          skep.retention.archive = old     | is no absolute path
           skep.oidc.client-id = “skep”     | quotation marks
           colour = blue                    | unknown key colour
           """)
@@ -145,6 +153,8 @@ final class ConfigCheckTest {
         "\ufeff# a year\r\nskep {\r\n\tretention.age = 365 days\r\n}\r\n",
         "my.year = 365d\nskep.retention.age = ${my.year}",
         "skep.retention.age = 365d\nskep.retention.age = ${?SKEP_TEST_UNSET}",
+        "skep.retention { age = 365d, archive = off }",
+        "skep.retention { age = 365d, archive = false }",
         "skep.retention.age = 365d\nskep.nodes.slow-interval = 0"
       })
   void aFileThatSaysWhatItMeansIsValid(String text) throws IOException {

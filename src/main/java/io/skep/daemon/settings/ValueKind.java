@@ -14,10 +14,11 @@ enum ValueKind {
   LIST,
   TEXT;
 
-  /** The settings whose default, {@code off}, does not show what else they take. */
+  /** The settings that can be {@code off}, and what else they take. */
   private static final Map<String, ValueKind> UNLESS_OFF =
       Map.of(
           "skep.retention.age", DURATION,
+          "skep.retention.archive", TEXT,
           "skep.retention.refused-age", DURATION,
           "skep.retention.size", SIZE,
           "skep.trail.ttl", DURATION,
