@@ -1,8 +1,6 @@
 package io.skep.daemon;
 
 import static io.skep.daemon.ArchivedSwarms.awaitArchived;
-import static io.skep.daemon.ArchivedSwarms.churn;
-import static io.skep.daemon.ArchivedSwarms.revise;
 import static io.skep.testbed.LocalDaemon.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +12,6 @@ import io.skep.cli.Main;
 import io.skep.cli.client.ArchiveServer;
 import io.skep.files.AgeKeys;
 import io.skep.files.Directories;
-import io.skep.leader.LeaderCommands;
 import io.skep.model.SealedBytes;
 import io.skep.model.SecretId;
 import io.skep.testbed.LocalDaemon;
@@ -27,7 +24,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,10 +68,10 @@ final class ArchiveTest {
     Instant monday = Instant.now();
     manager.skep("export", "--out", file("monday")).orThrow();
     manager.skep("api", "DELETE", "/services/gone").orThrow();
-    revise(manager, "web", 130);
-    churn(manager, 350);
+    swarms.revise("web", 130);
+    swarms.churn(350);
     long first = awaitArchived(manager, 512);
-    churn(manager, 300);
+    swarms.churn(300);
     long archived = awaitArchived(manager, first + 1);
     await()
         .atMost(Duration.ofSeconds(15))
@@ -251,12 +247,12 @@ final class ArchiveTest {
   void nothingLeavesWhileTheArchiveCannotBeUsed() throws IOException {
     LocalDaemon manager = swarms.start("manager");
     manager.init();
-    churn(manager, 300);
+    swarms.churn(300);
     long archived = awaitArchived(manager, 256);
 
     Files.move(swarms.archive, folder.resolve("unmounted"));
     Files.createDirectory(swarms.archive);
-    churn(manager, 300);
+    swarms.churn(300);
     await()
         .atMost(SOON)
         .until(
@@ -291,7 +287,7 @@ final class ArchiveTest {
     await().atMost(SOON).until(() -> ended.get("/skep/v1/retention").path("removed").asLong() > 0);
     ended.close();
     LocalDaemon resumed = swarms.start("manager");
-    churn(resumed, 300);
+    swarms.churn(300);
     awaitArchived(resumed, later + 1);
     assertThat(swarms.offline("verify").orThrow()).contains("have no content");
     assertThat(swarms.offline("log").orThrow()).contains("removed the event's content");
@@ -334,8 +330,8 @@ final class ArchiveTest {
             .value()
             .sealed();
     first.skep("api", "DELETE", "/secrets/s").orThrow();
-    revise(first, "web", 120);
-    churn(first, 4_000);
+    swarms.revise("web", 120);
+    swarms.churn(4_000);
     long archived = awaitArchived(second, 7_000);
 
     LocalDaemon back = swarms.start("away", often);
@@ -359,23 +355,18 @@ final class ArchiveTest {
                         .filter("reachable"::equals)
                         .count()
                     == 4);
-    first.close();
-    LocalDaemon leader =
-        await()
-            .atMost(SOON)
-            .until(
-                () -> Stream.of(second, back, fresh).filter(ArchiveTest::leads).findFirst(),
-                Optional::isPresent)
-            .orElseThrow();
-    revise(leader, "web", 1);
-    churn(leader, 400);
-    awaitArchived(fresh, archived + 1);
+    LocalDaemon lost = swarms.leader();
+    lost.close();
+    List<LocalDaemon> left =
+        Stream.of(fresh, back, second, first).filter(each -> !each.equals(lost)).toList();
+    long before = swarms.leader().swarm().history().archived();
+    swarms.revise("web", 1);
+    swarms.churn(400);
+    left.forEach(manager -> awaitArchived(manager, before + 1));
     assertThat(swarms.offline("verify", "--against", file("monday")).orThrow())
         .contains("pieces of the archive");
-    assertThat(back.get("/services/web").at("/Spec/Labels/revision").asText()).isEqualTo("122");
-  }
-
-  private static boolean leads(LocalDaemon manager) {
-    return ((LeaderCommands) manager.swarm().commands()).hasLeader();
+    assertThat(left)
+        .extracting(manager -> manager.get("/services/web").at("/Spec/Labels/revision").asText())
+        .containsOnly("122");
   }
 }

@@ -11,11 +11,13 @@ import io.skep.cli.Main;
 import io.skep.entity.CommandResult;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.leader.LeaderCommands;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.state.SwarmView;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -25,14 +27,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Whole daemons that share an archive, for tests. */
 final class ArchivedSwarms implements AutoCloseable {
+  private static final int AT_ONCE = 20;
+
   final Path archive;
   final Path key;
 
@@ -56,41 +64,77 @@ final class ArchivedSwarms implements AutoCloseable {
     return started.getLast();
   }
 
+  /** Waits for a leader. Any pause of a busy machine can cause an election. */
+  LocalDaemon leader() {
+    return await("a leader")
+        .atMost(LocalDaemon.SOON)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> started.stream().filter(ArchivedSwarms::leads).findFirst(), Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private static boolean leads(LocalDaemon daemon) {
+    try {
+      return ((LeaderCommands) daemon.swarm().commands()).hasLeader();
+    } catch (NoSuchElementException stopped) {
+      return false;
+    }
+  }
+
   /** Writes twice so many events, of services that come and go. */
-  static void churn(LocalDaemon leader, int services) {
-    ActiveSwarm swarm = leader.swarm();
-    for (int made = 0; made < services; made++) {
-      ServiceId id = new ServiceId(swarm.ids().next());
-      require(
-          swarm
-              .commands()
-              .service(
-                  id, new ServiceCommand.CreateService(Specs.service("passing", 0)), meta(swarm)));
-      require(swarm.commands().service(id, new ServiceCommand.RemoveService(), meta(swarm)));
+  void churn(int services) {
+    for (int left = services; left > 0; left -= AT_ONCE) {
+      List<ServiceId> ids =
+          Stream.generate(leader().swarm().ids()::next)
+              .limit(Math.min(left, AT_ONCE))
+              .map(ServiceId::new)
+              .toList();
+      send(ids, id -> new ServiceCommand.CreateService(Specs.service("passing-" + id.value(), 0)));
+      send(ids, _ -> new ServiceCommand.RemoveService());
     }
   }
 
   /** Gives a service further revisions, each with its number in a label. */
-  static void revise(LocalDaemon leader, String name, int times) {
-    ActiveSwarm swarm = leader.swarm();
-    ServiceId id = swarm.view().current().serviceNamed(name).orElseThrow();
+  void revise(String name, int times) {
     for (int done = 0; done < times; done++) {
-      Service now = swarm.view().current().service(id).orElseThrow().value();
+      SwarmView view = leader().swarm().view().current();
+      ServiceId id = view.serviceNamed(name).orElseThrow();
+      Service now = view.service(id).orElseThrow().value();
       ServiceSpec next = now.spec().withLabel("revision", "" + (now.revision() + 1));
-      require(
-          swarm
-              .commands()
-              .service(id, new ServiceCommand.UpdateService(next, now.revision()), meta(swarm)));
+      send(List.of(id), _ -> new ServiceCommand.UpdateService(next, now.revision()));
     }
+  }
+
+  /** Repeats what an election has interrupted; that is refused if it had taken effect. */
+  private void send(List<ServiceId> ids, Function<ServiceId, ServiceCommand> command) {
+    List<CommandResult> results = attempt(ids, command);
+    if (isAnswered(results)) {
+      assertThat(results).hasOnlyElementsOfType(CommandResult.Done.class);
+    } else {
+      await()
+          .atMost(LocalDaemon.SOON)
+          .until(() -> attempt(ids, command), ArchivedSwarms::isAnswered);
+    }
+  }
+
+  private static boolean isAnswered(List<CommandResult> results) {
+    return results.stream().noneMatch(CommandResult.Unavailable.class::isInstance);
+  }
+
+  private List<CommandResult> attempt(
+      List<ServiceId> ids, Function<ServiceId, ServiceCommand> command) {
+    ActiveSwarm swarm = leader().swarm();
+    List<CompletionStage<CommandResult>> sent =
+        ids.stream()
+            .map(id -> swarm.commands().service(id, command.apply(id), meta(swarm)))
+            .toList();
+    return sent.stream().map(result -> result.toCompletableFuture().join()).toList();
   }
 
   private static Meta meta(ActiveSwarm swarm) {
     return new Meta(
         Instant.now(), Principal.user("ann", 7), Cause.command(swarm.ids().next(), "a test"));
-  }
-
-  private static void require(CompletionStage<CommandResult> result) {
-    assertThat(result.toCompletableFuture().join()).isInstanceOf(CommandResult.Done.class);
   }
 
   /** Waits until this manager's log has lost the events up to an index, and returns its start. */
