@@ -65,12 +65,13 @@ record PracticeWorker(ActorSystem<?> system, Settings settings, EngineProxy engi
                 RequestLog.MOST_BYTES);
         ApiServer _ = serve(options, host, records)) {
       // A worker never listens on its port, but the usual one would make it try those of the real
-      // node.
+      // node. A fixed one would make the daemons of one host try the same port for gossip.
+      long port = 1 + ProcessHandle.current().pid() % 2_000;
       String body =
           """
-          {"ListenAddr":"127.0.0.1:1","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":"%s"}\
+          {"ListenAddr":"127.0.0.1:%d","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":"%s"}\
           """
-              .formatted(manager.address(), manager.token());
+              .formatted(port, manager.address(), manager.token());
       EngineClient client = new EngineClient(socket);
       client.get("/_ping").toCompletableFuture().join();
       Headers json = Headers.NONE.with("Content-Type", "application/json");
