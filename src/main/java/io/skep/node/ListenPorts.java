@@ -1,5 +1,6 @@
 package io.skep.node;
 
+import io.skep.model.NodePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -8,7 +9,6 @@ import java.net.ServerSocket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.PrimitiveIterator;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,33 +22,16 @@ import org.slf4j.LoggerFactory;
  * @param bindHost the address to listen on
  */
 public record ListenPorts(String bindHost, int raft, int gossip) {
-  static final int RAFT = 2378;
-  static final int GOSSIP = 7946;
-
-  /** Linux gives the ports below this one to any socket that asks for none in particular. */
-  private static final int FIRST_SPARE = 61_000;
-
-  private static final int SPARES = 65_536 - FIRST_SPARE;
   private static final Logger LOG = LoggerFactory.getLogger(ListenPorts.class);
 
   /** Chooses free ports. */
   public static ListenPorts choose(AdvertiseAddress.HostPort listen, String advertised)
       throws IOException {
     String host = bindHost(listen.host(), advertised);
-    boolean usual = listen.port() == AdvertiseAddress.DEFAULT_PORT;
-    PrimitiveIterator.OfInt spare = spare(listen.port()).iterator();
-    int raft = free(host, usual ? RAFT : spare.nextInt(), spare);
-    return new ListenPorts(host, raft, free(host, usual ? GOSSIP : spare.nextInt(), spare));
-  }
-
-  /**
-   * The spare ports of a node, in the order in which it tries them. Nothing holds a port while the
-   * node is stopped, or the Raft port of a worker. So each control port has its own first two.
-   */
-  static IntStream spare(int control) {
-    return IntStream.range(0, SPARES)
-        .map(step -> FIRST_SPARE + (2 * control + step) % SPARES)
-        .filter(port -> port != control);
+    NodePorts wanted = new NodePorts(listen.port());
+    PrimitiveIterator.OfInt others = wanted.others().iterator();
+    return new ListenPorts(
+        host, free(host, wanted.raft(), others), free(host, wanted.gossip(), others));
   }
 
   /**

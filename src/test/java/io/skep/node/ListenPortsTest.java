@@ -3,6 +3,7 @@ package io.skep.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.model.NodePorts;
 import io.skep.testbed.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,22 +20,27 @@ final class ListenPortsTest {
     return ListenPorts.choose(new AdvertiseAddress.HostPort(HOST, control), HOST);
   }
 
+  private static List<Integer> wanted(int control) {
+    return List.of(new NodePorts(control).raft(), new NodePorts(control).gossip());
+  }
+
   /** A worker does not listen on its Raft port, and neither does a stopped manager. */
   @Test
-  void nodesOfOneHostGetPortsThatNeitherTheOthersNorTheKernelGiveAway() throws IOException {
+  void nodesOfOneHostGetPortsThatNeitherTheOthersNorTheKernelGiveAway() {
     List<Integer> ports = new ArrayList<>();
     for (int control = 12_000; control < 14_000; control++) {
-      ports.addAll(ListenPorts.spare(control).limit(2).boxed().toList());
+      ports.addAll(wanted(control));
     }
     assertThat(ports).doesNotHaveDuplicates().allMatch(port -> port > 60_999 && port < 65_536);
-    assertThat(ListenPorts.spare(12_377)).startsWith(63_074, 63_075);
+    assertThat(wanted(12_377)).containsExactly(63_074, 63_075);
+    assertThat(wanted(2377)).containsExactly(2378, 7946);
   }
 
   @Test
   void aPortThatIsTakenIsPassedOver() throws IOException {
     int control = FreePorts.next();
     ListenPorts usual = choose(control);
-    assertThat(ListenPorts.spare(control)).containsSubsequence(usual.raft(), usual.gossip());
+    assertThat(wanted(control)).containsExactly(usual.raft(), usual.gossip());
     try (ServerSocket other = new ServerSocket(usual.raft(), 1, InetAddress.getByName(HOST))) {
       ListenPorts chosen = choose(control);
       assertThat(List.of(chosen.raft(), chosen.gossip(), other.getLocalPort()))
@@ -46,7 +52,7 @@ final class ListenPortsTest {
   @Test
   void theControlPortIsNotChosenAgain() {
     for (int control = 61_000; control < 65_536; control++) {
-      assertThat(ListenPorts.spare(control).limit(2)).doesNotContain(control);
+      assertThat(wanted(control)).doesNotContain(control);
     }
   }
 

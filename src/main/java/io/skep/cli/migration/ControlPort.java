@@ -2,6 +2,7 @@ package io.skep.cli.migration;
 
 import io.skep.ca.JoinTrust;
 import io.skep.cli.client.CommandFailed;
+import io.skep.model.NodePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -53,29 +54,31 @@ record ControlPort(String host, int port) {
   }
 
   /**
-   * Fails if a firewall keeps this host from the port after the control port, which Skep's managers
-   * need and Docker Swarm's do not. Nothing listens there yet, so a refusal is the right answer.
+   * Fails if a firewall keeps this host from the Raft port, which Skep's managers need and Docker
+   * Swarm's do not. Nothing listens there yet, so a refusal is the right answer.
    */
   void requireRaftPort() {
+    int raft = new NodePorts(port).raft();
     try {
-      connect(port + 1).close();
+      connect(raft).close();
     } catch (ConnectException expected) {
       // The packet has arrived.
     } catch (IOException e) {
       throw new CommandFailed(
           "cannot reach %s:%d (%s). Managers need this TCP port of each other; open it first"
-              .formatted(host, port + 1, e.getMessage()));
+              .formatted(host, raft, e.getMessage()));
     }
   }
 
   /** Fails if another program on this host has that port. */
   void requireFreeRaftPort() {
+    int raft = new NodePorts(port).raft();
     try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(host, port + 1));
+      socket.bind(new InetSocketAddress(host, raft));
     } catch (IOException e) {
       throw new CommandFailed(
           "cannot listen on TCP port %d (%s), which a manager needs"
-              .formatted(port + 1, e.getMessage()));
+              .formatted(raft, e.getMessage()));
     }
   }
 
