@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -69,12 +68,14 @@ final class ArchiveTest {
     manager.skep("export", "--out", file("monday")).orThrow();
     manager.skep("api", "DELETE", "/services/gone").orThrow();
     swarms.revise("web", 130);
-    swarms.churn(350);
-    long first = awaitArchived(manager, 512);
-    swarms.churn(300);
-    long archived = awaitArchived(manager, first + 1);
+    // Pieces end at multiples of 256, and leave as many events in the log. Each of these two steps
+    // allows only one end, wherever a round of the archive falls.
+    swarms.churn(220);
+    long first = awaitArchived(manager, 256);
+    swarms.churn(260);
+    long archived = awaitArchived(manager, 768);
     await()
-        .atMost(Duration.ofSeconds(15))
+        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(
