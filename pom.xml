@@ -422,7 +422,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Runs in JVMs of its own, so its agent never meets other tests; see docs/fuzzing.md. -->
+      <!-- Runs in JVMs of its own, so its agent never meets other tests; see docs/dev/fuzzing.md. -->
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer</artifactId>
       <version>0.30.0</version>

@@ -10,7 +10,7 @@ In this checkout (see CONTRIBUTING.md):
   test-again    Run test classes again, without a build.
   package       Build the packages.
   simulate      Simulate swarms under a virtual clock, one for each seed.
-  fuzz          Fuzz the parsers: 'fuzz [TARGET] [SECONDS]'; see docs/fuzzing.md.
+  fuzz          Fuzz the parsers: 'fuzz [TARGET] [SECONDS]'; see docs/dev/fuzzing.md.
   compare       Run the same stacks on Skep and on Docker Swarm or Compose.
   chaos, chaos-maintenance, chaos-networks
                 Inject faults into a swarm of simulated hosts.
@@ -22,7 +22,7 @@ In this checkout (see CONTRIBUTING.md):
   bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
   bench-many-services, bench-migration, bench-network, bench-port-ranges,
   bench-proof, bench-revisions, bench-scale, bench-volumes, bench-waiting
-                Run a benchmark; see docs/benchmarks.md.
+                Run a benchmark; see docs/dev/benchmarks.md.
 USAGE
 }
 

@@ -17,7 +17,7 @@ import java.util.Map;
 
 /**
  * {@code skep bench-volumes [ROUNDS [VOLUME]]}: moves volumes between two workers, in turn with
- * rsync over SSH; see {@code docs/benchmarks.md}.
+ * rsync over SSH; see {@code docs/dev/benchmarks.md}.
  */
 public final class VolumeMoveBench {
   private static final Duration LIMIT = Duration.ofMinutes(15);

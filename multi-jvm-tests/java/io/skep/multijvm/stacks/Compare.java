@@ -18,13 +18,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code skep compare}; see {@code docs/compatibility-tests.md}. */
+/** {@code skep compare}; see {@code docs/dev/compatibility-tests.md}. */
 @Command(
     name = "skep compare",
     sortOptions = false,
     description = {
       "Runs the same stacks on Docker Swarm and on Skep, on three simulated hosts each, and compares what containers and clients see. With --peer compose, runs Compose projects under Docker Compose and Skep, on one host each. Needs root.",
-      "Exit code 1: a wrong value, or a difference that docs/compatibility.md does not list."
+      "Exit code 1: a wrong value, or a difference that docs/reference/compatibility.md does not list."
     })
 public final class Compare implements Callable<Integer> {
   private static final String DIST = "target/dist";

@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 
 /**
  * {@code skep bench-migration [ROUNDS]}: how long a site is down by a restart of the engines under
- * Docker Swarm, by the move to Skep and by the way back; see {@code docs/benchmarks.md}.
+ * Docker Swarm, by the move to Skep and by the way back; see {@code docs/dev/benchmarks.md}.
  */
 public final class MigrationBench {
   private static final Path SITE = Path.of("multi-jvm-tests/migration/site.yaml");

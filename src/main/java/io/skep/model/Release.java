@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A version of Skep. The rules for formats are in {@code docs/storage-format.md}.
+ * A version of Skep. The rules for formats are in {@code docs/dev/storage-format.md}.
  *
  * @param format the newest format of a swarm's events that it can read, from 1
  */

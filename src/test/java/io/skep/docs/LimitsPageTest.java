@@ -21,7 +21,7 @@ final class LimitsPageTest {
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Limit.values()).map(Limit::setting).toList());
     assertThat(
-            Sources.read(Path.of("docs/limits.md"))
+            Sources.read(Path.of("docs/reference/limits.md"))
                 .lines()
                 .filter(line -> line.startsWith("| `skep."))
                 .map(line -> line.split("\\|"))

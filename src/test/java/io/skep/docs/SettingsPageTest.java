@@ -93,7 +93,7 @@ final class SettingsPageTest {
 
   private static String prose(Setting setting) {
     return Markdown.withCode(setting.comment())
-        .replaceAll("docs/([\\w-]+\\.md)", "[$1](../$1)")
+        .replaceAll("docs/([\\w/-]+\\.md)", "[$1](../$1)")
         .replaceAll("deploy/[\\w/-]+\\.cql", "[$0](../../$0)");
   }
 

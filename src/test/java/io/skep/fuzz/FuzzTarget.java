@@ -3,7 +3,7 @@ package io.skep.fuzz;
 import java.util.List;
 
 /**
- * A parser, with the laws that it must keep for every input; see docs/fuzzing.md. Jazzer and the
+ * A parser, with the laws that it must keep for every input; see docs/dev/fuzzing.md. Jazzer and the
  * fast tests run the same targets.
  */
 public interface FuzzTarget {

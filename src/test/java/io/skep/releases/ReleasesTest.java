@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules of {@code docs/storage-format.md}, with the data directories that released versions
+ * The rules of {@code docs/dev/storage-format.md}, with the data directories that released versions
  * wrote.
  */
 @Tag("integration")

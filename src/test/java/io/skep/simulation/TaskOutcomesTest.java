@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of outcomes in docs/task-model.md: who counts which end of a task as a failure. */
+/** The table of outcomes in docs/dev/task-model.md: who counts which end of a task as a failure. */
 @Tag("integration")
 final class TaskOutcomesTest {
   private static final String WATCHED = "update_config: {monitor: 30s}";

@@ -9,7 +9,7 @@ import java.util.UUID;
 /**
  * A Raft entry: operations that were submitted at the same time, in one term.
  *
- * <p>The format is described in {@code docs/storage-format.md}; its first byte is the version.
+ * <p>The format is described in {@code docs/dev/storage-format.md}; its first byte is the version.
  *
  * @param term the term of the writers
  * @param incarnation identifies the process that created the entry

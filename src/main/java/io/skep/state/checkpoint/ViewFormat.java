@@ -39,7 +39,7 @@ import org.pcollections.TreePMap;
 
 /**
  * Writes and reads a view as CBOR. The log has views in this form in place of archived events, so
- * later releases must read it; see {@code docs/storage-format.md}.
+ * later releases must read it; see {@code docs/dev/storage-format.md}.
  */
 public final class ViewFormat {
   private static final String SEPARATOR = "|";

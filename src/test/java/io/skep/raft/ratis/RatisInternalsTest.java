@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * raft.ratis} depends on without an API that promises it.
  *
  * <p>Then read what has changed in the classes that the failure names, compare it with {@code
- * docs/upstream.md}, run {@code ManagersTest}, {@code InterruptedChangeTest} and {@code
+ * docs/dev/upstream.md}, run {@code ManagersTest}, {@code InterruptedChangeTest} and {@code
  * DeposedLeaderTest}, and put the new digests here.
  */
 final class RatisInternalsTest {
