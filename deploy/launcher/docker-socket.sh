@@ -70,7 +70,7 @@ link_docker_socket() {
 }
 
 check_docker_socket() {
-  has_systemd || die "docker-socket needs systemd; see 'Without systemd' in docker-socket.md"
+  has_systemd || die "docker-socket needs systemd; see 'Without systemd' in docs/reference/networks.md"
   for unit in skep.service docker.service; do
     state=$(systemctl show --value -p LoadState "$unit")
     [ "$state" = loaded ] || die "$unit: $state (expected: an installed unit)"

@@ -10,7 +10,7 @@ import org.awaitility.Awaitility;
 
 /**
  * All Cassandra nodes lose power before they have synced the last seconds. The operator then
- * follows docs/cassandra-repair.md, and no acknowledged write may be missing.
+ * follows docs/cassandra.md, and no acknowledged write may be missing.
  */
 final class LostTail {
   private static final int UNSYNCED_MILLIS = 3_000;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Runs the same stacks on Docker Swarm and on Skep, on three simulated hosts each, and compares what containers and clients see. With --peer compose, runs Compose projects under Docker Compose and Skep, on one host each. Needs root.",
-      "Exit code 1: a wrong value, or a difference that docs/reference/compatibility.md does not list."
+      "Exit code 1: a wrong value, or a difference that docs/dev/compatibility-tests.md does not list."
     })
 public final class Compare implements Callable<Integer> {
   private static final String DIST = "target/dist";

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A row of a table of differences in {@code docs/reference/compatibility.md}.
+ * A row of a table of differences in {@code docs/dev/compatibility-tests.md}.
  *
  * @param patterns for each side, the facts that only it may have
  */
 record ListedDifference(Map<Side, List<Pattern>> patterns, String reason) {
-  private static final Path DOCUMENT = Path.of("docs/reference/compatibility.md");
+  private static final Path DOCUMENT = Path.of("docs/dev/compatibility-tests.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   static List<ListedDifference> documented(Side peer) throws IOException {

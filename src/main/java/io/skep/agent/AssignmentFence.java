@@ -28,7 +28,7 @@ final class AssignmentFence {
               + " to a snapshot or a copy. The node leaves its containers as they are and takes no"
               + " orders. To go on from the leader's older state, which stops the tasks that it"
               + " does not know, run \"docker swarm init --force-new-cluster\" on the leader. See"
-              + " \"A manager was put back\" in docs/backup.md first.");
+              + " \"A manager was put back\" in docs/reference/recovery.md first.");
 
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;

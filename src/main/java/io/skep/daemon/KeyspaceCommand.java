@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 final class KeyspaceCommand {
   private static final int SHOWN = 20;
   private static final String REPLACED =
-      "Replaced events cannot be put back. See 'If no copy is left' in docs/cassandra-repair.md.";
+      "Replaced events cannot be put back. See 'If no copy is left' in docs/cassandra.md.";
 
   @Mixin private JournalOptions options = new JournalOptions();
 
@@ -105,7 +105,7 @@ final class KeyspaceCommand {
       return new Done(
           Map.of("restored", restored, "givenUp", givenUp),
           lines,
-          "Run the repair on the other managers, or with a backup. For what no copy has, see docs/cassandra-repair.md.");
+          "Run the repair on the other managers, or with a backup. For what no copy has, see docs/cassandra.md.");
     }
 
     private String key() throws IOException {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of docs/cassandra-repair.md, with a whole daemon. */
+/** The procedures of docs/cassandra.md, with a whole daemon. */
 @Tag("cassandra")
 final class CassandraRecoveryTest {
   private final TestKeyspace keyspace = new TestKeyspace();

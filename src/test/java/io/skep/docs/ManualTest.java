@@ -1,5 +1,8 @@
 package io.skep.docs;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -46,16 +49,20 @@ final class ManualTest {
     assertNoPageHas(ManualTest::longLines);
   }
 
+  @ParameterizedTest
+  @CsvSource({"README.md, docs", "docs/reference/README.md, docs/reference", "docs/dev/README.md, docs/dev"})
+  void anIndexLinksEveryPageOfItsDirectory(Path index, Path directory) {
+    assertThat(Links.targets(Page.read(index))).containsAll(pagesIn(directory).map(Page::file).filter(file -> !file.equals(index)).toList());
+  }
+
   @Test
-  void theReadmeLinksEveryPage() {
-    List<Path> linked = Links.targets(Page.read(Path.of("README.md")));
-    assertNone(
-        PAGES.stream()
-            .map(Page::file)
-            .filter(file -> file.toString().matches("docs/(reference/)?[^/]+"))
-            .filter(file -> !linked.contains(file))
-            .map(file -> "README.md: no link to " + file)
-            .toList());
+  void theManualStaysShort() {
+    assertThat(pagesIn(Path.of("docs")).count()).isBetween(1L, 22L);
+    assertThat(pagesIn(Path.of("docs")).mapToInt(page -> page.text().split("\\s+").length).sum()).as("words; rare cases belong in docs/reference").isLessThanOrEqualTo(27_000);
+  }
+
+  private static Stream<Page> pagesIn(Path directory) {
+    return PAGES.stream().filter(page -> directory.equals(page.file().getParent()));
   }
 
   @Test
@@ -65,7 +72,8 @@ final class ManualTest {
         Sources.files(
             "src", "multi-jvm-tests", "deploy", "config", "docs", ".ci", "skep", "pom.xml")) {
       String source = isPage(file) ? "" : Sources.read(file);
-      if (source.contains("docs/")) {
+      // What a release has stored names the pages of that release.
+if (source.contains("docs/") && !file.startsWith("src/test/resources/releases")) {
         Page.find(PAGE_PATH, source).stream()
             .filter(path -> !Files.exists(Path.of(path.text())))
             .forEach(path -> faults.add(file + ":" + path.line() + ": no page " + path.text()));

@@ -33,7 +33,7 @@ record Route(String method, String path, String scope, String rule) {
       case "public" -> "none";
       case "named" -> "any authenticated client";
       case "local" -> "a user of the unix socket, without an access token";
-      case "deployment" -> "see [rights and approval](../deploy.md#rights-and-approval)";
+      case "deployment" -> "see [rights and approval](deployments.md#rights-and-approval)";
       case "approval" -> "`approve` for the objects of the request";
       case "all" -> needed;
       case "some" -> needed + " for any object";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class UpgradingPageTest {
   @Test
   void theTableHasEveryFeature() throws IOException {
-    new GeneratedPage(Path.of("docs/upgrading.md"))
+    new GeneratedPage(Path.of("docs/reference/upgrades.md"))
         .check(
             "Feature.java",
             "| Feature | Needs format | Until then |\n|---|---|---|\n"
@@ -42,38 +42,38 @@ final class UpgradingPageTest {
 
   private static String page(Feature feature) {
     return switch (feature) {
-      case ARCHIVE -> "retention.md";
-      case SUBSCRIPTIONS -> "events.md";
-      case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "networking.md";
-      case RETENTION -> "retention.md";
-      case ACCESS_CONTROL, CLIENT_CA_ROTATION -> "access.md";
-      case EXEC_RECORDS -> "exec.md";
-      case APPROVAL_ENDS -> "approvals.md";
-      case REQUEST_RECORDS -> "recorded.md";
-      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES -> "deploy.md";
-      case IMAGE_SENDING -> "deploy.md#images-without-a-registry";
-      case ONE_OFF_TASKS -> "run.md";
-      case CANARIES -> "canaries.md";
-      case DEVICES -> "devices.md#rights";
-      case PUBLISH_ADDRESSES -> "published-ports.md#publish-on-some-addresses-only";
-      case CLUSTER_VOLUMES -> "cluster-volumes.md";
-      case SECRET_DRIVERS -> "secret-drivers.md";
-      case AUTOMATIC_UPDATES, LIMITED_REBALANCE -> "automation.md";
-      case SCHEDULE_DAYS -> "schedules.md";
-      case IMAGE_CLEANUP -> "image-cleanup.md";
-      case LAST_OUTPUT -> "last-output.md";
-      case PULLS_AHEAD -> "updates.md#images-are-pulled-ahead";
-      case CONTAINER_OPTIONS -> "compose-files.md#container-options";
-      case COMPOSE_CHECKS -> "compose-files.md#health-checks";
-      case USAGE -> "usage.md";
-      case HOST_MTU -> "networking.md#mtu";
-      case TASK_WAYS -> "networking.md#troubleshooting";
-      case HOST_CHECKS -> "firewalls.md";
-      case NODE_CONDITIONS -> "node-failures.md#when-a-node-is-sick";
-      case TASK_PROBES -> "node-failures.md";
-      case MIGRATION -> "migrating.md";
-      case DATA_HOSTS, START_AFTER -> "volumes.md#data-that-are-there-already";
-      case DATA_MOVES -> "volumes.md#move-data-to-another-node";
+      case ARCHIVE -> "../history.md#limit-the-size-of-the-history";
+      case SUBSCRIPTIONS -> "../monitoring.md#send-events-to-a-webhook";
+      case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "../networking.md";
+      case RETENTION -> "../history.md#limit-the-size-of-the-history";
+      case ACCESS_CONTROL, CLIENT_CA_ROTATION -> "../access.md";
+      case EXEC_RECORDS -> "../jobs.md#open-a-shell-in-a-running-task";
+      case APPROVAL_ENDS -> "../access.md#require-a-second-persons-approval";
+      case REQUEST_RECORDS -> "history.md#what-is-recorded";
+      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES -> "../deploy.md";
+      case IMAGE_SENDING -> "deployments.md#images-without-a-registry";
+      case ONE_OFF_TASKS -> "../jobs.md#run-a-one-off-command";
+      case CANARIES -> "../deploy.md#try-a-release-on-canaries";
+      case DEVICES -> "jobs.md#devices";
+      case PUBLISH_ADDRESSES -> "../networking.md#publish-on-some-addresses-only";
+      case CLUSTER_VOLUMES -> "../drivers.md";
+      case SECRET_DRIVERS -> "../drivers.md#get-secrets-from-a-vault";
+      case AUTOMATIC_UPDATES, LIMITED_REBALANCE -> "../jobs.md";
+      case SCHEDULE_DAYS -> "../jobs.md#run-a-job-on-a-schedule";
+      case IMAGE_CLEANUP -> "../nodes.md#clean-up-old-images";
+      case LAST_OUTPUT -> "health.md#last-output";
+      case PULLS_AHEAD -> "deployments.md#images-are-pulled-ahead";
+      case CONTAINER_OPTIONS -> "../compose-files.md#container-options";
+      case COMPOSE_CHECKS -> "../compose-files.md#health-checks";
+      case USAGE -> "health.md#usage-samples";
+      case HOST_MTU -> "networks.md#mtu";
+      case TASK_WAYS -> "networks.md#diagnostics";
+      case HOST_CHECKS -> "../firewalls.md";
+      case NODE_CONDITIONS -> "nodes.md#conditions";
+      case TASK_PROBES -> "../nodes.md#handle-a-node-failure";
+      case MIGRATION -> "../migrating.md";
+      case DATA_HOSTS, START_AFTER -> "storage.md#labels-for-existing-data";
+      case DATA_MOVES -> "../volumes.md#move-data-to-another-node";
     };
   }
 }

@@ -82,7 +82,7 @@ record CleanupRound(
     }
     List<Verdict> verdicts = left.stream().map(each -> each.verdict(needed)).toList();
     return ("no image may be removed (used by containers: %d, needed by services: %d, not Skep's: %d)."
-            + " See \"docker system df\" and docs/image-cleanup.md%s")
+            + " See \"docker system df\" and docs/nodes.md%s")
         .formatted(
             Collections.frequency(verdicts, Verdict.IN_USE),
             Collections.frequency(verdicts, Verdict.NEEDED),

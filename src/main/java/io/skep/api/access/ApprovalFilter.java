@@ -26,7 +26,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds requests back until a second person has agreed. See {@code docs/approvals.md}. */
+/** Holds requests back until a second person has agreed. See {@code docs/access.md}. */
 record ApprovalFilter(ApprovalLog log) {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovalFilter.class);
   private static final int DIGITS = 32;

@@ -97,7 +97,7 @@ public final class ComponentHealth {
   private static String proof(ExaminedManager manager) {
     return manager
         .unsigned()
-        .map(why -> "This manager does not sign its log any more: " + why + "; see docs/proof.md")
+        .map(why -> "This manager does not sign its log any more: " + why + "; see docs/reference/history.md")
         .orElse(OK);
   }
 

@@ -88,7 +88,7 @@ final class NodeFaults {
                     reason,
                     reason.contains("the program")
                         ? "apt install " + PACKAGES + ", then restart its daemon"
-                        : "see the requirements in docs/hosts.md"));
+                        : "see the requirements in docs/requirements.md"));
   }
 
   /** A manager from before a restore or a forced cluster would compete with the present ones. */

@@ -20,7 +20,7 @@ final class TaskWays {
   /** In a larger swarm, a node tries the nodes that follow it, so that each is tried by some. */
   static final int MOST_PER_NODE = 256;
 
-  private static final String MANUAL = "docs/hosts.md";
+  private static final String MANUAL = "docs/reference/hosts.md";
 
   private TaskWays() {}
 

@@ -249,7 +249,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
         Reason.DIVERGED,
         "this manager has events that the leader lacks, as after another manager was put back to a"
             + " snapshot. It keeps them, and does not follow that leader. Choose which events to go"
-            + " on with, as in \"A manager was put back\" in docs/backup.md.");
+            + " on with, as in \"A manager was put back\" in docs/reference/recovery.md.");
     stopMember(false);
   }
 

@@ -2,7 +2,7 @@
 -- Run this once, as a role that may create keyspaces:
 --   cqlsh -f trail.cql
 -- Replace `skep_trail` by the keyspace of your configuration, and adapt the datacenter and the
--- replication factor. Each swarm needs its own keyspace. docs/trail.md has examples of queries.
+-- replication factor. Each swarm needs its own keyspace. docs/cassandra.md has examples of queries.
 CREATE KEYSPACE IF NOT EXISTS skep_trail
   WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
   AND durable_writes = true;
