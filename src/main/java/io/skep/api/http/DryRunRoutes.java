@@ -10,6 +10,8 @@ final class DryRunRoutes {
           "/services/create",
           "/services/{id}/update",
           "/skep/v1/services/{id}/rollback",
+          "/skep/v1/services/{id}/promote",
+          "/skep/v1/stacks/{id}/promote",
           "/skep/v1/rebalance",
           "/skep/v1/stacks/{id}/deploy",
           "/skep/v1/deployments/{id}/undo");

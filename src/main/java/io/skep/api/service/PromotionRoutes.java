@@ -8,6 +8,8 @@ import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
+import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
@@ -45,12 +47,16 @@ public final class PromotionRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.post(
-        "/skep/v1/services/{id}/promote",
-        gate.leading(Mutations.ofObject(gate, EntityKind.SERVICE, PromotionRoutes::service)));
-    routes.post(
-        "/skep/v1/stacks/{name}/promote",
-        gate.leading(Mutations.ofObject(gate, EntityKind.SERVICE, PromotionRoutes::stack)));
+    routes.post("/skep/v1/services/{id}/promote", handler(PromotionRoutes::service));
+    routes.post("/skep/v1/stacks/{name}/promote", handler(PromotionRoutes::stack));
+  }
+
+  /** A dry run stays on this manager: a leader of an earlier release would carry it out. */
+  private Handler handler(Mutations.OfObject promotion) {
+    Handler handler = Mutations.ofObject(gate, EntityKind.SERVICE, promotion);
+    Handler real = gate.leading(handler);
+    Handler tried = gate.reading(handler);
+    return request -> (request.isDryRun() ? tried : real).handle(request);
   }
 
   /** Returns the services of a stack whose canaries wait, by name. */
@@ -119,6 +125,10 @@ public final class PromotionRoutes {
           .put("id", id.value())
           .put("name", service.name())
           .put("revision", service.revision());
+    }
+    if (request.isDryRun()) {
+      return CompletableFuture.completedStage(
+          ApiResponse.json(200, ApprovalHeader.announced(request, result.put("dryRun", true))));
     }
     Meta meta = ErrorResponses.meta(request);
     return CompletableFuture.allOf(

@@ -15,6 +15,7 @@ paths:
           in: query
           schema: { type: integer }
           description: refuse if the canaries are not those of this revision
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return what would be promoted }
       responses:
         "200":
           description: the canaries are promoted, and the update goes on
@@ -34,6 +35,7 @@ paths:
           schema: { type: string }
           description: the stack's name
           required: true
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return what would be promoted }
       responses:
         "200":
           description: the canaries are promoted, and the update goes on
@@ -48,6 +50,8 @@ components:
       type: object
       required: [promoted]
       properties:
+        dryRun: { type: boolean }
+        needsApproval: { type: boolean }
         promoted: { type: array, items: { $ref: "#/components/schemas/PromotedService" } }
     PromotedService:
       type: object
