@@ -9,17 +9,21 @@ import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.orchestrator.Forecast.Move;
 import io.skep.orchestrator.Forecast.Outcome;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -111,5 +115,29 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
         moves,
         moves.isEmpty() ? Duration.ZERO : moves.getLast().after(),
         outcome.whole());
+  }
+
+  /** Whether a service loses its last task before the deadline, and no node takes a new one. */
+  public boolean takesDown(ServiceId id, Instant now) {
+    Forecast.Outcome outcome = Objects.requireNonNull(services.get(id));
+    List<Task> wanted =
+        outcome.end().tasksOf(id).stream()
+            .map(task -> outcome.end().task(task).orElseThrow().value())
+            .filter(task -> task.isWanted() && task.slot() > 0)
+            .toList();
+    return !wanted.isEmpty()
+        && wanted.stream().allMatch(task -> task.state() == TaskState.PENDING)
+        && outcome.moves().stream()
+            .noneMatch(
+                move -> move.after().isPositive() && drain.isOverdue(now.plus(move.after())));
+  }
+
+  /** Whether a service has asked to wait for the node that has its data. */
+  public boolean staysWithData(ServiceId id) {
+    return Objects.requireNonNull(services.get(id))
+        .end()
+        .service(id)
+        .filter(it -> DataPolicy.of(it.value().spec()) instanceof DataPolicy.Never)
+        .isPresent();
   }
 }

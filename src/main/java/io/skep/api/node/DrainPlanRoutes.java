@@ -84,7 +84,10 @@ public record DrainPlanRoutes(Gate gate) {
                       .ifPresent(why -> start.put("warning", why));
                 }
               }
-              services.add(effects);
+              services.add(
+                  effects
+                      .put("goesDown", forecast.takesDown(id, meta.time()))
+                      .put("staysWithData", forecast.staysWithData(id)));
             });
     for (DrainConflict each : DrainConflict.of(view, node)) {
       ObjectNode deployment =

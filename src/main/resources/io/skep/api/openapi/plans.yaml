@@ -166,6 +166,8 @@ components:
           format: double
           description: how long the configured delays make it take
         whole: { type: boolean, description: false if the plan was cut short }
+        goesDown: { type: boolean, description: its last task would stop although no node takes a new one }
+        staysWithData: { type: boolean, description: its label asks it to wait for the node with its data }
     RebalanceRequest:
       type: object
       properties:
