@@ -13,7 +13,7 @@ socket_unit=$units/skep-docker.socket
 
 docker_socket_usage() {
   cat <<'EOF'
-Usage: skep docker-socket enable|disable|status
+Usage: skep docker-socket enable|disable|status [--dry-run] [-y|--yes]
 
 Makes /run/docker.sock serve Skep's API, for programs on this host that know no other socket. Needs
 root and systemd. Skep's daemon is restarted; the engine and the containers keep running.
@@ -24,10 +24,31 @@ root and systemd. Skep's daemon is restarted; the engine and the containers keep
 EOF
 }
 
+# Returns if the change that $1 describes is to be made.
+confirm() {
+  if $is_dry; then
+    printf 'This would %s.\nNothing was changed.\n' "$1"
+    exit
+  elif ! $has_consent && [ -t 0 ] && [ -t 1 ]; then
+    printf 'This will %s.\nContinue? [y/N] ' "$1"
+    read -r answer || answer=n
+    case $answer in [yY] | [yY]es) ;; *) die "nothing was changed" ;; esac
+  fi
+}
+
 docker_socket() {
+  is_dry=false has_consent=false
+  for argument; do
+    shift
+    case $argument in
+      --dry-run) is_dry=true ;;
+      -y | --yes) has_consent=true ;;
+      *) set -- "$@" "$argument" ;;
+    esac
+  done
   case $* in
-    enable) enable_docker_socket ;;
-    disable) disable_docker_socket ;;
+    enable) confirm "give $usual to Skep, and restart its daemon" && enable_docker_socket ;;
+    disable) confirm "give $usual back to the engine" && disable_docker_socket ;;
     status) docker_socket_status ;;
     link) link_docker_socket ;; # for the units
     dependants) name_containers_with /skep/passed/ "have a socket that only Skep serves" ;; # for the package

@@ -112,7 +112,7 @@ on 'skep backup /shared/first.age >/shared/key; grep -o "age1.*" /shared/key >/e
   cp /var/backups/skep/*.age /shared/nightly.age; docker save skep-sample >/shared/image.tar'
 
 step "the usual socket becomes Skep's"
-on 'skep docker-socket enable; docker node ls | grep Leader'
+on 'skep docker-socket enable --yes; docker node ls | grep Leader'
 
 step "remove and purge"
 soon swarm 'docker service ls | grep 2/2'

@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
 import io.skep.node.StartupException;
 import picocli.CommandLine;
@@ -27,8 +28,8 @@ public final class DaemonMain {
         });
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
-          if (failure instanceof StartupException refused) {
-            ("skep: " + refused.getMessage()).lines().forEach(command.getErr()::println);
+          if (failure instanceof StartupException || failure instanceof CommandFailed) {
+            ("skep: " + failure.getMessage()).lines().forEach(command.getErr()::println);
             return 1;
           }
           throw failure;

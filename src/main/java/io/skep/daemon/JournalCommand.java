@@ -2,6 +2,7 @@ package io.skep.daemon;
 
 import io.skep.backup.JournalCopy.Copied;
 import io.skep.backup.JournalMove;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.output.ProgressLine;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
@@ -56,12 +57,17 @@ final class JournalCommand {
     private String to = "";
 
     @Mixin private JournalOptions options = new JournalOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws IOException {
       JournalKind target = kind("--to", to);
+      if (!consent.allows(
+          "copy all events from %s to %s, and switch the swarm to it".formatted(from, to))) {
+        return 0;
+      }
       PrintWriter err = spec.commandLine().getErr();
       Copied copied;
       try (ProgressLine progress = new ProgressLine(err)) {

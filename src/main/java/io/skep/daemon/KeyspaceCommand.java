@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import io.skep.backup.KeyspaceRepair;
+import io.skep.cli.consent.Consent;
 import io.skep.files.AgeKeys;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
@@ -79,12 +80,18 @@ final class KeyspaceCommand {
     private boolean acceptLoss;
 
     @Mixin private KeyspaceCommand common = new KeyspaceCommand();
+    @Mixin private final Consent consent = new Consent();
 
     @Override
     public Integer call() {
       if (backup == null && keyFile != null) {
         throw new StartupException(
             "--key-file: " + keyFile + " (expected: only with the FILE of a backup)");
+      }
+      if (!consent.allows(
+          "put back the events that 'skep journal check' lists"
+              + (acceptLoss ? ", and give up for good those of which there is no copy" : ""))) {
+        return 0;
       }
       return common.run(this::repair);
     }

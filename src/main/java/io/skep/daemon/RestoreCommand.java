@@ -4,9 +4,11 @@ import io.skep.backup.SwarmRestore;
 import io.skep.backup.SwarmRestore.Restored;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.output.ProgressLine;
 import io.skep.daemon.settings.Settings;
 import io.skep.files.AgeKeys;
+import io.skep.files.Directories;
 import io.skep.files.TextFile;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.JournalUnavailableException;
@@ -31,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -119,6 +122,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--json", description = "print JSON")
   private boolean json;
 
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -138,15 +142,28 @@ final class RestoreCommand implements Callable<Integer> {
               + from
               + ", to restore into that directory)");
     }
+    if (!consent.dryRun
+        && !consent.allows(
+            "restore %s into %s, as a swarm that %s"
+                .formatted(
+                    (file == null ? from : file) + (when.isEmpty() ? "" : " at " + when),
+                    to,
+                    takeOver
+                        ? "takes over the old one's workers"
+                        : "is separate from the old one"))) {
+      return 0;
+    }
     Instant now = Instant.now();
     PrintWriter err = spec.commandLine().getErr();
+    // A dry run restores for real, as only that shows whether the source is whole.
+    Path target = consent.dryRun ? Files.createTempDirectory("skep-restore") : to;
     try (ProgressLine progress = new ProgressLine(err)) {
       SwarmRestore.Request request =
           new SwarmRestore.Request(
               moment(when, now),
               (file == null ? from : file).toAbsolutePath(),
               source(),
-              to.toAbsolutePath(),
+              target.toAbsolutePath(),
               listen,
               advertise,
               takeOver,
@@ -166,6 +183,10 @@ final class RestoreCommand implements Callable<Integer> {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new StartupException("the swarm cannot be restored: " + e, e);
+    } finally {
+      if (consent.dryRun) {
+        Directories.delete(target);
+      }
     }
   }
 
@@ -232,7 +253,8 @@ final class RestoreCommand implements Callable<Integer> {
     } else {
       out.printf(
           Locale.ROOT,
-          "restored the swarm after event %d; services: %d%n",
+          "%s the swarm after event %d; services: %d%n",
+          consent.dryRun ? "would restore" : "restored",
           restored.event(),
           restored.services());
       out.println(
@@ -248,6 +270,10 @@ final class RestoreCommand implements Callable<Integer> {
                           + (export == null
                               ? " was removed since: its content is destroyed"
                               : " has no content, as the export has no keys")));
+      if (consent.dryRun) {
+        out.println("Nothing was changed.");
+        return;
+      }
       advise(restored, out);
       out.println("Start it with: skep daemon --data-dir " + to);
       out.println("With the package and its data directory: systemctl start skep");

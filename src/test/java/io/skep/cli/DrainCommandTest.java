@@ -108,4 +108,22 @@ final class DrainCommandTest {
           .contains("web.1: moved to", "is drained");
     }
   }
+
+  @Test
+  void aServiceThatCanRunNowhereElseStopsOnlyWithConsent() {
+    daemon.create("db");
+    daemon.awaitRunning(1);
+    Ran refused = daemon.skep("drain", node);
+    assertThat(refused.out()).contains("warning: db will be down");
+    assertThat(refused.err()).contains("nothing was changed; add --yes");
+    assertThat(refused.exit()).isOne();
+    assertThat(state()).isEqualTo("none");
+
+    assertThat(daemon.skep("drain", node, "--yes").err())
+        .contains("db.1 runs nowhere else", "docker node update --availability active");
+    update(spec -> spec.put("Availability", "active"));
+    daemon.awaitRunning(1);
+    assertThat(daemon.skep("drain", node, "--detach").orThrow()).contains("db will be down");
+    assertThat(state()).isNotEqualTo("none");
+  }
 }

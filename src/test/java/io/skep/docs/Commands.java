@@ -46,6 +46,7 @@ final class Commands {
       List<String> options =
           switch (name) {
             case "quickstart", "stop" -> ofQuickstart;
+            case "docker-socket" -> List.of("--dry-run", "--yes");
             case "command-line" -> List.of("--data-dir");
             default -> List.of();
           };

@@ -87,6 +87,8 @@ final class CanaryTest {
     assertThat(containers().stream().map(id -> ok("exec " + id + " cat /index.html")))
         .containsExactlyInAnyOrder("1", "1", "1", "2");
 
+    assertThat(daemon.skep("promote", "--stack", "shop", "--dry-run").orThrow())
+        .contains("shop_web", "would replace");
     assertThat(daemon.skep("promote", "--stack", "shop").orThrow()).contains("shop_web");
     awaitMessage("shop_web", "update completed");
     awaitAnswers(host, "2");

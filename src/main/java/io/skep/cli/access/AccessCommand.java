@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.output.Table;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
@@ -54,7 +55,10 @@ public final class AccessCommand {
       description =
           "Turn access control on, permanently. Requests that no role allows are then"
               + " denied, also for users of the socket other than root.")
-  void enable(@Mixin ApiClientOptions options) {
+  void enable(@Mixin ApiClientOptions options, @Mixin Consent consent) {
+    if (!consent.allows("turn access control on for good, and deny what no role allows")) {
+      return;
+    }
     change(
         options,
         "/enable",
@@ -96,6 +100,7 @@ public final class AccessCommand {
   @Command(description = "Create a role or replace its rules. Without rules, remove the role.")
   void role(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(index = "0", paramLabel = "ROLE", description = "the name of the role")
           String role,
       @Parameters(
@@ -104,12 +109,17 @@ public final class AccessCommand {
               paramLabel = "RULE",
               description = "the rules, each VERBS:KINDS[:LABELS]")
           @Nullable List<String> rules) {
+    if (!consent.allows(
+        rules == null ? "remove the role " + role : "set the rules of " + role + " to " + rules)) {
+      return;
+    }
     change(options, "/roles", Map.of("role", role, "rules", orNone(rules)), role);
   }
 
   @Command(description = "Replace the roles of a user or group. Without roles, revoke them all.")
   void grant(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(
               index = "0",
               paramLabel = "SUBJECT",
@@ -121,6 +131,10 @@ public final class AccessCommand {
               paramLabel = "ROLE",
               description = "the roles, such as viewer, operator or admin")
           @Nullable List<String> roles) {
+    if (!consent.allows(
+        "replace all roles of " + subject + " with " + (roles == null ? "none" : roles))) {
+      return;
+    }
     change(options, "/grants", Map.of("subject", subject, "roles", orNone(roles)), subject);
   }
 
@@ -198,8 +212,12 @@ public final class AccessCommand {
               + " certificates end; tokens stay valid.")
   void rotateCa(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Option(names = "--force", description = "also if client certificates are still valid")
           boolean force) {
+    if (!consent.allows("replace the CA of clients, and end all client certificates")) {
+      return;
+    }
     JsonNode rotated = post(options, "/rotate-ca?force=" + force, Map.of());
     options.print(
         spec,
@@ -216,8 +234,12 @@ public final class AccessCommand {
       description = "Revoke an access token or client certificate, and close its open streams.")
   void revoke(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access ls' shows")
           String id) {
+    if (!consent.allows("revoke the credential " + id)) {
+      return;
+    }
     delete(options, "/credentials/", id);
   }
 
@@ -234,11 +256,16 @@ public final class AccessCommand {
       description = "Replace the rules that say which requests need a second person's approval.")
   void protect(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(
               arity = "0..*",
               paramLabel = "RULE",
               description = "the rules, such as delete:node; none removes all rules")
           @Nullable List<String> rules) {
+    if (!consent.allows(
+        "replace all rules for approvals with " + (rules == null ? "none" : rules))) {
+      return;
+    }
     change(options, "/protection", Map.of("rules", orNone(rules)), "Protected: " + orNone(rules));
   }
 
@@ -257,8 +284,12 @@ public final class AccessCommand {
       description = "Approve another person's request. It may then succeed once, within an hour.")
   void approve(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
+    if (!consent.allows("approve the request " + id)) {
+      return;
+    }
     JsonNode approved = post(options, "/approvals/" + UrlText.encode(id), Map.of());
     options.print(spec, approved, out -> ApprovalText.printApproved(approved, out));
   }
@@ -266,6 +297,7 @@ public final class AccessCommand {
   @Command(description = "Reject another person's request.")
   void reject(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id,
       @Option(
@@ -274,14 +306,21 @@ public final class AccessCommand {
               defaultValue = "",
               description = "what to tell that person")
           String reason) {
+    if (!consent.allows("reject the request " + id)) {
+      return;
+    }
     change(options, "/approvals/" + UrlText.encode(id) + "/reject", Map.of("reason", reason), id);
   }
 
   @Command(description = "Withdraw your request, or an approval that has not been used yet.")
   void withdraw(
       @Mixin ApiClientOptions options,
+      @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
+    if (!consent.allows("withdraw the request " + id)) {
+      return;
+    }
     delete(options, "/approvals/", id);
   }
 

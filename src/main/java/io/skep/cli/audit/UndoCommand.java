@@ -9,6 +9,8 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
@@ -41,6 +43,7 @@ public final class UndoCommand implements Callable<Integer> {
   private static final int BAD_REQUEST = 400;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
   @Mixin private final RevealOption reveal = new RevealOption();
 
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
@@ -60,11 +63,6 @@ public final class UndoCommand implements Callable<Integer> {
 
   @Option(names = "--no-fold", description = "list each request for a stack on a line of its own")
   boolean unfolded;
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "make the changes; without it, they are only shown")
-  boolean yes;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -125,7 +123,7 @@ public final class UndoCommand implements Callable<Integer> {
           new RolloutOptions.Target(
               plan.at("/steps/0/name").asText(), plan.at("/steps/0/path").asText()),
           PlainJson.MAPPER.createObjectNode(),
-          yes ? RolloutOptions.Consent.GIVEN : RolloutOptions.Consent.NONE);
+          consent);
     }
     if (apiClientOptions.json) {
       out.println(plan.toPrettyString());
@@ -151,11 +149,9 @@ public final class UndoCommand implements Callable<Integer> {
       out.println(
           "nothing to do: it has been taken back already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
-    } else if (yes) {
+    } else if (consent.isGiven("Undo?", InScript.PREVIEWS)) {
       run(apiClient, plan.path("steps"));
       out.println("done");
-    } else {
-      out.println("Nothing was done yet; add --yes to do it.");
     }
     return 0;
   }

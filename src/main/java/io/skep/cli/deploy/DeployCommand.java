@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.compose.ComposeFiles;
 import io.skep.cli.compose.ComposeOptions;
-import io.skep.cli.deploy.RolloutOptions.Consent;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -37,6 +37,7 @@ public final class DeployCommand implements Callable<Integer> {
   private static final int INFO_SECONDS = 10;
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
   @Mixin private final ComposeOptions compose = new ComposeOptions();
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -73,22 +74,12 @@ public final class DeployCommand implements Callable<Integer> {
       description = "first build the images of the services with build, on the manager's engine")
   boolean build;
 
-  @Option(
-      names = "--dry-run",
-      description = "only show the plan; with --build, the new images do not keep their names")
-  boolean dryRun;
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask on a terminal")
-  boolean yes;
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() {
     Consumer<String> warn = words -> spec.commandLine().getErr().println("warning: " + words);
-    try (StackBuild builds = new StackBuild(api, dryRun, warn)) {
+    try (StackBuild builds = new StackBuild(api, consent.dryRun, warn)) {
       return deploy(builds, warn);
     }
   }
@@ -117,7 +108,7 @@ public final class DeployCommand implements Callable<Integer> {
             "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
             builds::requireOwnImages),
         body,
-        dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
+        consent);
   }
 
   private JsonNode deployedServices() {

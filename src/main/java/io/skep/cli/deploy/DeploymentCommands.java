@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
@@ -99,6 +101,7 @@ public final class DeploymentCommands {
 
   @Command(name = "cancel", description = "Stop a deployment, and take it back.")
   int cancel(
+      @Mixin Consent consent,
       @Mixin ApiClientOptions api,
       @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which,
       @Option(
@@ -111,12 +114,23 @@ public final class DeploymentCommands {
               description = "leave the stack as it is; this also stops a rollback")
           boolean stays) {
     try (ApiClient client = api.connect()) {
+      String id = which;
+      if (consent.needsPreview(InScript.ACTS)) {
+        JsonNode found = client.get(path(which));
+        id = found.path("id").asText(); // A newer one may start while the question is open.
+        table(List.of(found)).print(consent.text());
+      }
+      if (!consent.allows(
+          "stop the deployment if it is under way, and "
+              + (stays ? "leave the stack as it is" : "roll it back"))) {
+        return 0;
+      }
       JsonNode end =
           followed(
               api,
               client,
               client.post(
-                  path(which) + "/cancel",
+                  path(id) + "/cancel",
                   PlainJson.MAPPER
                       .createObjectNode()
                       .put("message", message)

@@ -5,8 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.RevealOption;
-import io.skep.cli.output.Terminal;
 import io.skep.model.input.DurationText;
 import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
@@ -62,13 +63,6 @@ public final class RolloutOptions {
     public Target(String stack, String path) {
       this(stack, path, () -> {});
     }
-  }
-
-  /** What follows the plan. */
-  public enum Consent {
-    NONE,
-    ASK,
-    GIVEN
   }
 
   /** Returns where text for people goes: with {@code --json}, that is the standard error. */
@@ -151,23 +145,14 @@ public final class RolloutOptions {
       result.put("state", "unchanged");
       return 0;
     }
-    if (consent == Consent.NONE) {
-      out.println(
-          plan.has("undoes")
-              ? "Nothing was done yet; add --yes to do it."
-              : "Nothing was changed.");
+    boolean isUndo = !path.endsWith("/deploy");
+    if (!consent.isGiven(
+        isUndo ? "Undo?" : "Deploy?", isUndo ? InScript.PREVIEWS : InScript.ASKS_OR_ACTS)) {
       result.put("state", "planned");
       return 0;
     }
-    requireConsent(out, consent);
     body.put("plan", plan.path("plan").asText());
     return follow(client, out, start(client, path, body, result), result);
-  }
-
-  private static void requireConsent(PrintWriter out, Consent consent) {
-    if (consent == Consent.ASK && Terminal.isAttached() && !Terminal.confirms(out, "Deploy?")) {
-      throw new CommandFailed("nothing was changed");
-    }
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

@@ -6,6 +6,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
@@ -30,11 +32,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Copy services, networks, configs, cluster volumes and node labels from Docker Swarm,"
           + " without changing it.",
-      "Without --yes, only the plan is shown. Run the command again after each host"
+      "Run the command again after each host"
           + " that you move. To move all hosts at once, see 'skep migrate'."
     })
 public final class ImportSwarmCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -76,11 +79,6 @@ public final class ImportSwarmCommand implements Callable<Integer> {
               + " detached it from all hosts; may be repeated")
   Set<String> detached = new TreeSet<>();
 
-  @Option(
-      names = {"-y", "--yes"},
-      description = "carry out the plan")
-  boolean yes;
-
   @Override
   public Integer call() {
     if (options.endpoint().tunnel().isPresent()
@@ -91,23 +89,26 @@ public final class ImportSwarmCommand implements Callable<Integer> {
               + ")");
     }
     try (ApiClient skep = options.connect()) {
-      ArrayNode steps = prepare(skep).run(yes);
-      options.print(
-          spec,
-          steps,
-          out -> {
-            Table.of(steps, "action", "kind", "name", "note").print(out);
-            if (!yes) {
-              out.println("Nothing was changed. Add --yes to carry this plan out.");
-            }
-          });
-      if (yes
-          && !Collections.disjoint(steps.findValuesAsText("action"), Set.of("failed", "missing"))) {
+      if (consent.needsPreview(InScript.PREVIEWS)) {
+        ArrayNode plan = prepare(skep).run(false);
+        table(plan).print(consent.text());
+        if (!consent.isGiven("Import?", InScript.PREVIEWS)) {
+          options.print(spec, plan, _ -> {});
+          return 0;
+        }
+      }
+      ArrayNode steps = prepare(skep).run(true);
+      options.print(spec, steps, table(steps)::print);
+      if (!Collections.disjoint(steps.findValuesAsText("action"), Set.of("failed", "missing"))) {
         throw new CommandFailed(
             "not all was copied: mend what has failed or is missing, and run this again");
       }
       return 0;
     }
+  }
+
+  private static Table table(ArrayNode steps) {
+    return Table.of(steps, "action", "kind", "name", "note");
   }
 
   private SwarmImport prepare(ApiClient skep) {

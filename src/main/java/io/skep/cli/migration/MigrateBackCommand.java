@@ -2,6 +2,8 @@ package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.migration.Inventory;
 import io.skep.migration.ReturnPlan;
@@ -29,6 +31,7 @@ import picocli.CommandLine.Spec;
     })
 final class MigrateBackCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -42,11 +45,6 @@ final class MigrateBackCommand implements Callable<Integer> {
       description =
           "if Skep cannot list its tasks, start slots on their hosts from before the move")
   boolean force;
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask")
-  boolean yes;
 
   @Override
   public Integer call() {
@@ -65,6 +63,16 @@ final class MigrateBackCommand implements Callable<Integer> {
     }
     Optional<HostRecord> record = found.filter(it -> it.stage() != Stage.PLANNED);
     Optional<HostRecord> returned = host.folder().returned();
+    boolean begins =
+        record
+            .filter(it -> it.stage() != Stage.PAUSING && it.stage() != Stage.RETURNING)
+            .isPresent();
+    if ((begins || consent.dryRun)
+        && !consent.allows(
+            "bring Docker Swarm back, with the specs from before the move and today's data",
+            InScript.ASKS_OR_FAILS)) {
+      return;
+    }
     Optional<ReturnPlan> plan = Optional.empty();
     if (record.isPresent()) {
       plan = comeBack(host, record.get());
@@ -165,10 +173,6 @@ final class MigrateBackCommand implements Callable<Integer> {
     HostRecord record = before;
     boolean inSkep = !host.docker().isInSwarm() && mayBeInSkep(host, record);
     if (record.stage() != Stage.RETURNING) {
-      MigrationOptions.confirm(
-          yes,
-          host.progress(),
-          "Docker Swarm comes back with the specs from before the move, and today's data.");
       if (inSkep && record.attachments().isEmpty()) {
         record = record.with(new PlainContainers(host.engine()).attachments());
       }

@@ -3,6 +3,8 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.migration.Inventory;
 import io.skep.model.json.PlainJson;
@@ -17,7 +19,6 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code skep migrate finish}. */
@@ -28,12 +29,8 @@ import picocli.CommandLine.Spec;
             + " secrets in the file. There is no way back afterwards.")
 final class MigrateFinishCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask")
-  boolean yes;
 
   @Override
   public Integer call() {
@@ -52,8 +49,9 @@ final class MigrateFinishCommand implements Callable<Integer> {
         record.filter(HostRecord::movesFirst).map(host::file).filter(SavedSwarmFile::exists);
     Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
     saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
-    MigrationOptions.confirm(
-        yes, host.progress(), "This ends the way back to Docker Swarm on all hosts.");
+    if (!consent.allows("end the way back to Docker Swarm on all hosts", InScript.ASKS_OR_FAILS)) {
+      return;
+    }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
     host.docker().directory().dropLinks();

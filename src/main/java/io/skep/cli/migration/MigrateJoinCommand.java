@@ -3,6 +3,7 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.ca.JoinToken;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
             + " Skep.")
 final class MigrateJoinCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -55,6 +57,10 @@ final class MigrateJoinCommand implements Callable<Integer> {
         host.folder().read().filter(it -> it.stage() != Stage.PLANNED).map(MovingHost::forward);
     if (begun.filter(HostRecord::movesFirst).isPresent()) {
       throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
+    }
+    if (!consent.allows(
+        "move this host from Docker Swarm to Skep, once " + manager + " has moved")) {
+      return;
     }
     HostRecord record =
         host.leaveDockerSwarm(begun.isPresent() ? begun.get() : await(host, manager, parsed));

@@ -7,6 +7,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.compose.RegistryLogins;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
@@ -42,6 +44,7 @@ final class MigrateStartCommand implements Callable<Integer> {
   private static final Duration FIND_LIMIT = Duration.ofSeconds(30);
 
   @Mixin private final MigrationOptions options = new MigrationOptions();
+  @Mixin private final Consent consent = new Consent();
   @Mixin private final SwarmSurvey survey = new SwarmSurvey();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -61,11 +64,6 @@ final class MigrateStartCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       description = "how long to wait for the services to run (default: ${DEFAULT-VALUE})")
   String timeout = "10m";
-
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask before the tasks stop")
-  boolean yes;
 
   @Override
   public Integer call() {
@@ -90,8 +88,20 @@ final class MigrateStartCommand implements Callable<Integer> {
     }
     boolean sendsLogins = withRegistryAuth || record.sendsLogins();
     DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
-    if (record.stage() == Stage.PLANNED) {
-      saved = prepare(host, file, saved);
+    boolean begins = record.stage() == Stage.PLANNED;
+    if (begins) {
+      saved = check(host, consent.dryRun ? saved : reread(host, file, saved));
+    }
+    if ((begins || consent.dryRun)
+        && !consent.allows(
+            begins
+                ? "stop all tasks once the hosts are ready, and start them again in Skep. 'skep migrate back' leads back"
+                : "go on with the migration that has begun",
+            InScript.ASKS_OR_FAILS)) {
+      return;
+    }
+    if (begins) {
+      saved = awaitOthers(host, file, saved);
       record = new HostRecord(Stage.PAUSING, record.file(), host.docker().info());
     }
     Map<String, String> logins = sendsLogins ? logins(saved, host.progress()) : Map.of();
@@ -114,28 +124,27 @@ final class MigrateStartCommand implements Callable<Integer> {
     fill(host, record, saved, logins, limit);
   }
 
-  /** Reads the swarm again, and waits for the other hosts. The services still run. */
-  private SavedSwarm prepare(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
-      throws IOException {
-    Progress progress = host.progress();
-    SavedSwarm saved = reread(host, file, planned);
+  private static SavedSwarm check(MovingHost host, SavedSwarm saved) throws IOException {
     host.check();
     PlanReport report = PlanReport.of(saved, host);
-    report.printFindings(progress.out());
+    report.printFindings(host.progress().out());
     report.requireAccepted();
-    MigrationOptions.confirm(
-        yes,
-        progress,
-        "All tasks stop once the hosts are ready, and start again in Skep. 'skep migrate back' leads back.");
-    if (others(saved).isEmpty()) {
-      return saved;
+    return saved;
+  }
+
+  /** Waits for the other hosts, and reads the swarm again. The services still run. */
+  private SavedSwarm awaitOthers(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
+      throws IOException {
+    if (others(planned).isEmpty()) {
+      return planned;
     }
-    report.printCommands(progress.out());
+    Progress progress = host.progress();
+    PlanReport.of(planned, host).printCommands(progress.out());
     WaitingHosts waiting = new WaitingHosts(host.engine());
-    waiting.await(saved, others(saved), progress);
+    waiting.await(planned, others(planned), progress);
     waiting.dismiss(progress);
-    saved = reread(host, file, saved); // The wait may have been long.
-    report = PlanReport.of(saved, host);
+    SavedSwarm saved = reread(host, file, planned); // The wait may have been long.
+    PlanReport report = PlanReport.of(saved, host);
     if (report.isRefused()) {
       report.printFindings(progress.out());
     }

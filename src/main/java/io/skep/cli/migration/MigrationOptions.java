@@ -5,14 +5,12 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
-import io.skep.cli.output.Terminal;
 import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -92,25 +90,5 @@ final class MigrationOptions {
           "--engine: " + engine + " is Skep (expected: the engine's own socket)");
     }
     return docker.get("/info");
-  }
-
-  /** Asks on a terminal, and is false elsewhere. */
-  static boolean agrees(Progress progress, String question) {
-    if (!Terminal.isAttached()) {
-      return false;
-    }
-    progress.out().print(question + " [y/N] ");
-    progress.out().flush();
-    return String.valueOf(Objects.requireNonNull(System.console()).readLine())
-        .strip()
-        .matches("(?i)y|yes");
-  }
-
-  /** Says what is going to happen, and fails unless the operator agrees. */
-  static void confirm(boolean yes, Progress progress, String consequence) {
-    progress.say(consequence);
-    if (!yes && !agrees(progress, "Go on?")) {
-      throw new CommandFailed("nothing was changed; add --yes to go on without being asked");
-    }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.ca.SwarmIdentity;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.migration.SavedSwarm.SecretValue;
 import io.skep.migration.Inventory;
 import io.skep.model.json.PlainJson;
@@ -100,8 +101,7 @@ final class SwarmSurvey {
     readable.keySet().removeIf(name -> values.containsKey(name) || found.containsKey(name));
     String question =
         "Read the values of " + readable.size() + " secrets by a short-lived service?";
-    if (!readable.isEmpty()
-        && (readsSecrets || MigrationOptions.agrees(host.progress(), question))) {
+    if (!readable.isEmpty() && (readsSecrets || Consent.agrees(host.progress().out(), question))) {
       if (!self.availability().equals("active")) {
         throw new CommandFailed(
             "this manager's availability is %s, so it cannot read the secrets (expected: active, or --secrets DIR)"

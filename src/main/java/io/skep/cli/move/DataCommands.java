@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
 import io.skep.model.display.Sizes;
@@ -56,6 +58,7 @@ public final class DataCommands {
       })
   static final class Start implements Callable<Integer> {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
@@ -64,9 +67,6 @@ public final class DataCommands {
     String slot = "";
 
     @Mixin private final MoveOptions how = new MoveOptions();
-
-    @Option(names = "--dry-run", description = "only show the plan")
-    boolean dryRun;
 
     @Option(
         names = {"-d", "--detach"},
@@ -79,7 +79,7 @@ public final class DataCommands {
         MoveCourse course = new MoveCourse(api, text(spec, options));
         JsonNode plan = course.plan("slot=" + UrlText.encode(slot), how);
         boolean refused = !MoveCourse.refused(plan).isEmpty();
-        if (dryRun || refused) {
+        if (refused || !consent.isGiven("Move?", InScript.ASKS_OR_FAILS)) {
           options.print(spec, plan, _ -> {});
           if (refused) {
             throw new CommandFailed("nothing was changed");
@@ -167,6 +167,7 @@ public final class DataCommands {
       description = "Give up a move. What has not moved yet stays where it is.")
   static final class Cancel implements Callable<Integer> {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "MOVE", description = MOVE)
@@ -178,6 +179,9 @@ public final class DataCommands {
         MoveCourse course = new MoveCourse(api, text(spec, options));
         JsonNode found = course.get(move);
         String id = found.path("id").asText();
+        if (!consent.allows("cancel the move " + id + " from " + found.at("/from/name").asText())) {
+          return 0;
+        }
         api.post(
             "/skep/v1/nodes/" + found.at("/from/id").asText() + "/moves/" + id + "/cancel",
             PlainJson.MAPPER.createObjectNode());

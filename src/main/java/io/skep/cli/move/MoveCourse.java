@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
-import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -56,16 +55,8 @@ public final class MoveCourse {
         .collect(Collectors.joining(", "));
   }
 
-  /**
-   * Starts a move from the plan's node, and returns its id. It stops tasks, so this needs consent.
-   */
+  /** Starts a move from the plan's node, and returns its id. */
   public String start(JsonNode plan, ObjectNode body, MoveOptions how) {
-    if (!how.yes && !Terminal.isAttached()) {
-      throw new CommandFailed("nothing was changed; add --yes to move the data");
-    }
-    if (!how.yes && !Terminal.confirms(out, "Move?")) {
-      throw new CommandFailed("nothing was changed");
-    }
     body.put("leavePaths", how.leavePaths);
     if (!how.to.isEmpty()) {
       body.put("to", how.to);

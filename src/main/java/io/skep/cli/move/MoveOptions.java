@@ -17,11 +17,6 @@ public final class MoveOptions {
           "move slots although bind mounts tie them to the host; the new one must have the paths")
   boolean leavePaths;
 
-  @Option(
-      names = {"-y", "--yes"},
-      description = "do not ask before data move; needed without a terminal")
-  boolean yes;
-
   /** Whether any was given that says how data move. */
   public boolean areGiven() {
     return !to.isEmpty() || leavePaths;

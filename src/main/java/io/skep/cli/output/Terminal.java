@@ -5,7 +5,6 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -114,14 +113,5 @@ public final class Terminal extends PrintWriter {
     public void close() {
       raw.close();
     }
-  }
-
-  /** Asks a question on the terminal, which must be attached; returns whether the answer is yes. */
-  public static boolean confirms(PrintWriter out, String question) {
-    out.print(question + " [y/N] ");
-    out.flush();
-    return String.valueOf(Objects.requireNonNull(System.console()).readLine())
-        .strip()
-        .matches("(?i)y|yes");
   }
 }

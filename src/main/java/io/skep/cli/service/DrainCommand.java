@@ -6,6 +6,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.move.MoveCourse;
 import io.skep.cli.move.MoveOptions;
 import io.skep.model.UrlText;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Spec;
             + " not run.")
 public final class DrainCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "NODE", description = "the node's host name or ID")
@@ -71,68 +74,103 @@ public final class DrainCommand implements Callable<Integer> {
     if (how.areGiven() && !moveData) {
       throw new CommandFailed("--to and --leave-paths need --move-data");
     }
-    DrainText text =
-        new DrainText(
-            options.json ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut());
     try (ApiClient api = options.connect()) {
       JsonNode plan = plan(api, node, deadline);
       String id = plan.path("node").asText();
-      JsonNode move = moveData ? moveData(api, plan, text) : null;
-      if (move == null) {
-        text.plan(plan);
-        begin(api, id, plan);
-      }
-      ObjectNode extras = PlainJson.MAPPER.createObjectNode().set("plan", plan);
-      Optional.ofNullable(move).ifPresent(it -> extras.set("move", it));
-      JsonNode progress = progress(api, id);
-      if (move != null && (detach || !move.path("problem").asText().isEmpty())) {
-        options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
-        if (!detach) {
-          MoveCourse.requireSuccess(move);
-        }
+      JsonNode move = null;
+      MoveCourse course = new MoveCourse(api, consent.text());
+      String moving = moveData ? course.draining(id).orElse("") : "";
+      JsonNode data = moveData && moving.isEmpty() ? planOfData(course, id) : null;
+      if ((moving.isEmpty() || consent.dryRun) && !isConfirmed(api, plan, data)) {
+        Optional.ofNullable(data).ifPresent(it -> ((ObjectNode) plan).set("move", it));
+        options.print(spec, plan, _ -> {});
         return 0;
       }
-      while (!detach && progress.path("state").asText().equals("draining")) {
-        text.changes(progress);
-        Polling.pause();
-        progress = progress(api, id);
+      if (data != null) {
+        ObjectNode body =
+            PlainJson.MAPPER.createObjectNode().put("drain", true).put("leaveData", leaveData);
+        Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
+        moving = course.start(data, body, how);
       }
-      text.changes(progress);
-      options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
-      if (!detach) {
-        requireSuccess(progress);
-        Optional.ofNullable(move).ifPresent(MoveCourse::requireSuccess);
+      if (moving.isEmpty()) {
+        begin(api, id);
+      } else {
+        move = detach ? course.get(moving) : course.follow(moving);
       }
-      text.end(progress);
+      follow(api, plan, move);
       return 0;
     }
   }
 
-  /** Moves the data, after which the leader drains the node; returns null if none can move. */
-  private @Nullable JsonNode moveData(ApiClient api, JsonNode drain, DrainText text)
+  private void follow(ApiClient api, JsonNode plan, @Nullable JsonNode move)
       throws InterruptedException {
-    String id = drain.path("node").asText();
-    MoveCourse course =
-        new MoveCourse(
-            api, options.json ? spec.commandLine().getErr() : spec.commandLine().getOut());
-    String move = course.draining(id).orElse("");
-    if (move.isEmpty()) {
-      JsonNode plan = course.plan("node=" + id, how);
-      if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
-        throw new CommandFailed(
-            "nothing was changed, as %s cannot move; --leave-data drains without those data"
-                .formatted(MoveCourse.refused(plan)));
+    DrainText text = text(!options.json);
+    String id = plan.path("node").asText();
+    ObjectNode extras = PlainJson.MAPPER.createObjectNode().set("plan", plan);
+    Optional.ofNullable(move).ifPresent(it -> extras.set("move", it));
+    JsonNode progress = progress(api, id);
+    if (move != null && (detach || !move.path("problem").asText().isEmpty())) {
+      options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
+      if (!detach) {
+        MoveCourse.requireSuccess(move);
       }
-      if (plan.findValue("to") == null) {
-        return null;
-      }
-      text.planAfter(drain, plan);
-      ObjectNode body =
-          PlainJson.MAPPER.createObjectNode().put("drain", true).put("leaveData", leaveData);
-      Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
-      move = course.start(plan, body, how);
+      return;
     }
-    return detach ? course.get(move) : course.follow(move);
+    while (!detach && progress.path("state").asText().equals("draining")) {
+      text.changes(progress);
+      Polling.pause();
+      progress = progress(api, id);
+    }
+    text.changes(progress);
+    options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
+    if (!detach) {
+      requireSuccess(progress);
+      Optional.ofNullable(move).ifPresent(MoveCourse::requireSuccess);
+    }
+    text.end(progress);
+  }
+
+  private DrainText text(boolean isShown) {
+    return new DrainText(isShown ? consent.text() : new PrintWriter(Writer.nullWriter()));
+  }
+
+  /** Prints and returns the plan for the node's data; null if none can move. */
+  private @Nullable JsonNode planOfData(MoveCourse course, String id) {
+    JsonNode plan = course.plan("node=" + id, how);
+    if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
+      throw new CommandFailed(
+          "nothing was changed, as %s cannot move; --leave-data drains without those data"
+              .formatted(MoveCourse.refused(plan)));
+    }
+    return plan.findValue("to") == null ? null : plan;
+  }
+
+  /** Prints the plan, and returns whether to carry it out. */
+  private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode data) {
+    InScript script =
+        data != null || (!detach && endsInOutage(plan)) ? InScript.ASKS_OR_FAILS : InScript.ACTS;
+    DrainText text = text(!options.json || consent.needsPreview(script));
+    if (data != null) {
+      text.planAfter(plan, data);
+      return consent.isGiven("Move the data and drain?", script);
+    }
+    text.plan(plan);
+    JsonNode now = api.get("/nodes/" + plan.path("node").asText());
+    if (now.at("/Spec/Availability").asText().equals("drain")) {
+      return (deadline == null && !consent.dryRun)
+          || consent.isGiven("Change the deadline?", InScript.ACTS);
+    }
+    if (!leaveData) {
+      requireNoDataLeft(plan);
+    }
+    return consent.isGiven("Drain?", script);
+  }
+
+  /** Such a drain would end with exit code 1, so a script gets that before the service stops. */
+  private static boolean endsInOutage(JsonNode plan) {
+    return plan.path("services")
+        .valueStream()
+        .anyMatch(it -> it.path("goesDown").asBoolean() && !it.path("staysWithData").asBoolean());
   }
 
   static JsonNode plan(ApiClient api, String node, @Nullable String deadline) {
@@ -143,11 +181,8 @@ public final class DrainCommand implements Callable<Integer> {
             + (deadline == null ? "" : "?deadline=" + UrlText.encode(deadline)));
   }
 
-  private void begin(ApiClient api, String id, JsonNode plan) {
+  private void begin(ApiClient api, String id) {
     JsonNode now = api.get("/nodes/" + id);
-    if (!now.at("/Spec/Availability").asText().equals("drain") && !leaveData) {
-      requireNoDataLeft(plan);
-    }
     ObjectNode wanted = now.path("Spec").deepCopy();
     wanted.put("Availability", "drain");
     if (deadline != null) {
@@ -191,7 +226,12 @@ public final class DrainCommand implements Callable<Integer> {
       throw new CommandFailed("the drain of " + name + " was called off");
     }
     if (!progress.path("clean").asBoolean()) {
-      throw new CommandFailed(name + " is drained, but " + DrainText.faults(progress));
+      throw new CommandFailed(
+          name
+              + " is drained, but "
+              + DrainText.faults(progress)
+              + "; to use the node again: docker node update --availability active "
+              + name);
     }
   }
 }

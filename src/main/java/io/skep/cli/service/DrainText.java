@@ -34,6 +34,13 @@ final class DrainText {
           "warning: a deployment of %s is under way; the plan lacks the tasks that it will start%n",
           deployment.path("stack").asText());
     }
+    for (JsonNode service : plan.path("services")) {
+      if (service.path("goesDown").asBoolean()) {
+        out.printf(
+            "warning: %s will be down, as no other node can run it%n",
+            service.at("/service/name").asText());
+      }
+    }
     if (plan.path("services").isEmpty()) {
       out.println(plan.path("name").asText() + " has no tasks");
     } else if (plan.has("deadlineAfter")) {

@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.consent.Consent;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Spec;
     })
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
 
   @Parameters(
       paramLabel = "ADDRESS",
@@ -60,6 +62,9 @@ public final class MoveCommand implements Callable<Integer> {
           spec.commandLine(),
           "Missing required parameter: 'ADDRESS', or --manager or --data-path-addr");
     }
+    if (!consent.allows(action())) {
+      return 0;
+    }
     ObjectNode body =
         PlainJson.MAPPER
             .createObjectNode()
@@ -86,5 +91,19 @@ public final class MoveCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private String action() {
+    List<String> parts = new ArrayList<>();
+    if (!address.isEmpty()) {
+      parts.add("advertise " + address);
+    }
+    if (!dataPath.isEmpty()) {
+      parts.add("use " + dataPath + " for the traffic of containers");
+    }
+    if (!managers.isEmpty()) {
+      parts.add("look for managers at " + String.join(", ", managers));
+    }
+    return "make this node " + String.join(" and ", parts);
   }
 }

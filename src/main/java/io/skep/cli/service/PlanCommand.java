@@ -211,6 +211,7 @@ public final class PlanCommand {
         out.println(plan.toPrettyString());
       } else {
         PlanText.print(out, plan);
+        out.println("nothing was changed");
       }
       out.flush();
       return 0;

@@ -31,7 +31,6 @@ final class PlanText {
         plan.path("seconds").asText(),
         plan.path("assumes").asText());
     ApprovalNote.print(out, plan);
-    out.println("nothing was changed");
   }
 
   private static String mark(JsonNode task) {

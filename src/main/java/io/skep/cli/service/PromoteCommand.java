@@ -3,8 +3,12 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.output.ApprovalNote;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
+import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +24,7 @@ import picocli.CommandLine.Spec;
     description = "Accept the canaries of an update, so that it replaces the old tasks.")
 public final class PromoteCommand implements Runnable {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "the service's name or ID")
@@ -48,22 +53,31 @@ public final class PromoteCommand implements Runnable {
     }
     String object =
         stack.isEmpty() ? "services/" + UrlText.encode(service) : "stacks/" + UrlText.encode(stack);
+    String path =
+        "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision);
     try (ApiClient api = options.stream()) {
-      JsonNode result =
-          api.post(
-              "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision),
-              PlainJson.MAPPER.createObjectNode());
-      options.print(
-          spec,
-          result,
-          out ->
-              result
-                  .path("promoted")
-                  .forEach(
-                      each ->
-                          out.printf(
-                              "%s: revision %s is promoted%n",
-                              each.path("name").asText(), each.path("revision").asText())));
+      if (consent.needsPreview(InScript.ACTS)) {
+        JsonNode plan =
+            api.post(
+                path + (revision == null ? "?" : "&") + "dryRun=true",
+                PlainJson.MAPPER.createObjectNode());
+        print(consent.text(), plan, "would replace the old tasks");
+        if (!consent.isGiven("Promote?", InScript.ACTS)) {
+          options.print(spec, plan, _ -> {});
+          return;
+        }
+      }
+      JsonNode result = api.post(path, PlainJson.MAPPER.createObjectNode());
+      options.print(spec, result, out -> print(out, result, "is promoted"));
     }
+  }
+
+  private static void print(PrintWriter out, JsonNode answer, String effect) {
+    for (JsonNode each : answer.path("promoted")) {
+      out.printf(
+          "%s: revision %s %s%n",
+          each.path("name").asText(), each.path("revision").asText(), effect);
+    }
+    ApprovalNote.print(out, answer);
   }
 }

@@ -7,6 +7,8 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -29,6 +31,7 @@ public final class RollbackCommand implements Callable<Integer> {
   private static final int LINES = 5;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
 
   @Parameters(paramLabel = "SERVICE", description = "the service's name or ID")
   String service = "";
@@ -51,6 +54,16 @@ public final class RollbackCommand implements Callable<Integer> {
           revision == null
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
               : revision;
+      if (consent.needsPreview(InScript.ACTS)) {
+        JsonNode plan =
+            apiClient.call(
+                Request.Method.POST, path + "/rollback?dryRun=true&revision=" + target, "");
+        PlanText.print(consent.text(), plan);
+        if (!consent.isGiven("Roll back to revision " + target + "?", InScript.ACTS)) {
+          apiClientOptions.print(spec, plan, _ -> {});
+          return 0;
+        }
+      }
       try (Response done =
           apiClient.send(Request.Method.POST, path + "/rollback?revision=" + target, "")) {
         PrintWriter out = spec.commandLine().getOut();

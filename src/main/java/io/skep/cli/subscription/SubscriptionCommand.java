@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.consent.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
@@ -101,6 +102,7 @@ public final class SubscriptionCommand {
       description = "Acknowledge all events up to an index; they are not returned again.")
   static final class Ack implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the subscription")
     String name = "";
@@ -115,6 +117,9 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
+      if (!consent.allows("skip the events of the subscription " + name + " up to " + index)) {
+        return 0;
+      }
       return send(
           spec, apiClientOptions, Request.Method.POST, path(name) + "/ack?index=" + index, name);
     }
@@ -127,6 +132,7 @@ public final class SubscriptionCommand {
           "Send undelivered events to the webhook again, and resume delivery if it was stopped.")
   static final class Redeliver implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Parameters(paramLabel = "NAME", description = "the name of the subscription")
     String name = "";
@@ -135,6 +141,9 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
+      if (!consent.allows("send the undelivered events of " + name + " again")) {
+        return 0;
+      }
       return send(spec, apiClientOptions, Request.Method.POST, path(name) + "/redeliver", name);
     }
   }
@@ -143,6 +152,7 @@ public final class SubscriptionCommand {
   @Command(name = "rm", description = "Remove a subscription.")
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Parameters(paramLabel = "NAME", description = "the name or ID of the subscription")
     String name = "";
@@ -151,6 +161,9 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
+      if (!consent.allows("remove the subscription " + name)) {
+        return 0;
+      }
       return send(spec, apiClientOptions, Request.Method.DELETE, path(name), name);
     }
   }

@@ -7,6 +7,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Lifetime;
+import io.skep.cli.consent.Consent;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -121,6 +122,7 @@ public final class TokenCommand {
   @Command(name = "rm", description = "Revoke a join token. Nodes that joined with it stay.")
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Parameters(paramLabel = "ID", description = "the ID that 'skep token ls' shows")
     String id = "";
@@ -129,6 +131,9 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
+      if (!consent.allows("revoke the join token " + id)) {
+        return 0;
+      }
       try (ApiClient apiClient = apiClientOptions.connect();
           Response done =
               apiClient.send(Request.Method.DELETE, PATH + "/" + UrlText.encode(id), "")) {

@@ -5,6 +5,8 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Table;
 import io.skep.model.Release;
 import java.io.PrintWriter;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "upgrade", description = "Show the versions of all nodes, or finish an upgrade.")
 public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -33,6 +36,12 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient api = options.connect()) {
+      if (step.equals("finish") && consent.needsPreview(InScript.ACTS)) {
+        print(api.get("/skep/v1/upgrade"), consent.text());
+        if (!consent.allows("turn the new features on, after which no node can be downgraded")) {
+          return 0;
+        }
+      }
       JsonNode status =
           switch (step) {
             case "status" -> api.get("/skep/v1/upgrade");

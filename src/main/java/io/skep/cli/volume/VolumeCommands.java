@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.consent.Consent;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.util.concurrent.Callable;
@@ -55,6 +56,7 @@ public final class VolumeCommands {
       })
   static final class Release implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final Consent consent = new Consent();
 
     @Parameters(index = "0", paramLabel = "VOLUME", description = "the volume's name or ID")
     String volume = "";
@@ -77,6 +79,11 @@ public final class VolumeCommands {
 
     @Override
     public Integer call() {
+      if (!consent.allows(
+          "take the volume %s from %s. If a node still writes to it, the data may be damaged"
+              .formatted(volume, node.isEmpty() ? "its nodes that are down or removed" : node))) {
+        return 0;
+      }
       ObjectNode body =
           PlainJson.MAPPER.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
       try (ApiClient apiClient = apiClientOptions.connect()) {

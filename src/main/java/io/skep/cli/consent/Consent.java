@@ -1,0 +1,117 @@
+package io.skep.cli.consent;
+
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Terminal;
+import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
+import java.io.PrintWriter;
+import java.util.Objects;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The rule of all commands that change or remove something: {@code --dry-run} previews, a command
+ * that was typed at a terminal previews and asks, and {@code --yes} skips the question.
+ */
+public final class Consent {
+  @Option(names = "--dry-run", description = "show what would happen, and change nothing")
+  public boolean dryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask for confirmation")
+  boolean yes;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  /** What a command does in a script that passes neither option. Scripts depend on this. */
+  public enum InScript {
+    ACTS,
+    PREVIEWS,
+    /** Asks if the script has a terminal, and else acts. */
+    ASKS_OR_ACTS,
+    /** Asks if the script has a terminal, and else fails. */
+    ASKS_OR_FAILS
+  }
+
+  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
+  public PrintWriter text() {
+    return isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+  }
+
+  private boolean isJson() {
+    return spec.commandLine().getParseResult().matchedOptionValue("--json", false);
+  }
+
+  /** Whether anybody is going to read a preview before the change. */
+  public boolean needsPreview(InScript script) {
+    return dryRun || (!yes && (script != InScript.ACTS || Caller.isPerson()));
+  }
+
+  /**
+   * Returns whether to make the change whose preview has been printed.
+   *
+   * @throws CommandFailed if the answer is no, or if one is needed and nobody can give it
+   */
+  public boolean isGiven(String question, InScript script) {
+    if (dryRun) {
+      text().println("Nothing was changed.");
+      return false;
+    }
+    if (yes) {
+      return true;
+    }
+    boolean asksScripts = script == InScript.ASKS_OR_ACTS || script == InScript.ASKS_OR_FAILS;
+    if (asksScripts ? Terminal.isAttached() : Caller.isPerson()) {
+      if (!agrees(text(), question)) {
+        throw new CommandFailed("nothing was changed");
+      }
+      return true;
+    }
+    return switch (script) {
+      case ACTS, ASKS_OR_ACTS -> true;
+      case ASKS_OR_FAILS ->
+          throw new CommandFailed("nothing was changed; add --yes to go on without being asked");
+      case PREVIEWS -> {
+        text().println("Nothing was done yet; add --yes to do it.");
+        yield false;
+      }
+    };
+  }
+
+  /**
+   * Returns whether to make a change that has no plan, and whose preview is one sentence.
+   *
+   * @param action completes "This will", such as "remove the subscription audit"
+   */
+  public boolean allows(String action, InScript script) {
+    if (needsPreview(script)) {
+      text().println(PlainText.line((dryRun ? "This would " : "This will ") + action + "."));
+    }
+    if (dryRun && isJson()) {
+      spec.commandLine()
+          .getOut()
+          .println(PlainJson.MAPPER.createObjectNode().put("dryRun", true).put("action", action));
+    }
+    return isGiven("Continue?", script);
+  }
+
+  /** The same for a command that acts at once in a script. */
+  public boolean allows(String action) {
+    return allows(action, InScript.ACTS);
+  }
+
+  /** Asks on the terminal, and returns whether the answer is yes; false without a terminal. */
+  public static boolean agrees(PrintWriter out, String question) {
+    if (!Terminal.isAttached()) {
+      return false;
+    }
+    out.print(question + " [y/N] ");
+    out.flush();
+    return String.valueOf(Objects.requireNonNull(System.console()).readLine())
+        .strip()
+        .matches("(?i)y|yes");
+  }
+}

@@ -1,0 +1,5 @@
+/** Previews and questions before a command changes something. */
+@NullMarked
+package io.skep.cli.consent;
+
+import org.jspecify.annotations.NullMarked;
