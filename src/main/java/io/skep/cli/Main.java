@@ -1,50 +1,11 @@
 package io.skep.cli;
 
-import io.skep.cli.access.AccessCommand;
-import io.skep.cli.access.ContextCommand;
-import io.skep.cli.audit.AtCommand;
-import io.skep.cli.audit.DiffCommand;
-import io.skep.cli.audit.ExportCommand;
-import io.skep.cli.audit.HistoryCommand;
-import io.skep.cli.audit.LogCommand;
-import io.skep.cli.audit.OutputCommand;
-import io.skep.cli.audit.RetentionCommand;
-import io.skep.cli.audit.StatsCommand;
-import io.skep.cli.audit.TimelineCommand;
-import io.skep.cli.audit.UndoCommand;
-import io.skep.cli.audit.VerifyCommand;
-import io.skep.cli.audit.WhyCommand;
-import io.skep.cli.backup.BackupCommand;
 import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.deploy.DeployCommand;
-import io.skep.cli.deploy.DeploymentCommands;
-import io.skep.cli.doctor.DoctorCommand;
-import io.skep.cli.doctor.HealthCommand;
-import io.skep.cli.migration.ImportSwarmCommand;
-import io.skep.cli.migration.MigrateCommands;
-import io.skep.cli.move.DataCommands;
-import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
-import io.skep.cli.run.RunCommand;
-import io.skep.cli.service.DrainCommand;
-import io.skep.cli.service.ExplainCommand;
-import io.skep.cli.service.MoveCommand;
-import io.skep.cli.service.PlanCommand;
-import io.skep.cli.service.PromoteCommand;
-import io.skep.cli.service.PsCommand;
-import io.skep.cli.service.RebalanceCommand;
-import io.skep.cli.service.RevisionsCommand;
-import io.skep.cli.service.RollbackCommand;
-import io.skep.cli.subscription.SubscriptionCommand;
-import io.skep.cli.swarm.TokenCommand;
-import io.skep.cli.swarm.UpgradeCommand;
-import io.skep.cli.volume.VolumeCommands;
-import io.skep.cli.whatif.WhatIfCommand;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +13,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -64,66 +26,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Use the docker command to manage services, nodes, networks, secrets and configs."
     },
     versionProvider = OwnVersion.class,
+    customSynopsis = "skep [OPTIONS] COMMAND",
+    optionListHeading = "%nOptions:%n",
     footer = {
       "",
-      "More commands:",
-      "  quickstart  Start a swarm of one node with a sample service.",
-      "  stop        Stop the daemon that quickstart started.",
-      "  docker-socket\n              Make /run/docker.sock Skep's, or the engine's again.",
-      "  daemon      Run the daemon in the foreground.",
-      "  journal     Copy the events of a stopped swarm to another journal.",
-      "  restore     Create a swarm from a backup or from a past moment.",
-      "  config      Check a configuration file.",
-      "  help        Show the help of a command.",
+      "A command that changes or removes something asks first when you type it.",
+      "--dry-run only shows the change, and --yes skips the question.",
+      "Run 'skep help COMMAND' for more about a command."
     })
 public final class Main {
 
   private static final int FAILED = 1;
-
-  /** The subcommands by name, in the order of the help. */
-  private static final List<Map.Entry<String, Class<?>>> COMMANDS =
-      List.of(
-          Map.entry("ui", UiCommand.class),
-          Map.entry("ps", PsCommand.class),
-          Map.entry("run", RunCommand.class),
-          Map.entry("log", LogCommand.class),
-          Map.entry("why", WhyCommand.class),
-          Map.entry("explain", ExplainCommand.class),
-          Map.entry("plan", PlanCommand.class),
-          Map.entry("at", AtCommand.class),
-          Map.entry("history", HistoryCommand.class),
-          Map.entry("timeline", TimelineCommand.class),
-          Map.entry("diff", DiffCommand.class),
-          Map.entry("what-if", WhatIfCommand.class),
-          Map.entry("undo", UndoCommand.class),
-          Map.entry("deploy", DeployCommand.class),
-          Map.entry("deployment", DeploymentCommands.class),
-          Map.entry("output", OutputCommand.class),
-          Map.entry("retention", RetentionCommand.class),
-          Map.entry("revisions", RevisionsCommand.class),
-          Map.entry("rollback", RollbackCommand.class),
-          Map.entry("export", ExportCommand.class),
-          Map.entry("verify", VerifyCommand.class),
-          Map.entry("subscription", SubscriptionCommand.class),
-          Map.entry("stats", StatsCommand.class),
-          Map.entry("promote", PromoteCommand.class),
-          Map.entry("rebalance", RebalanceCommand.class),
-          Map.entry("drain", DrainCommand.class),
-          Map.entry("data", DataCommands.class),
-          Map.entry("volume", VolumeCommands.class),
-          Map.entry("access", AccessCommand.class),
-          Map.entry("token", TokenCommand.class),
-          Map.entry("context", ContextCommand.class),
-          Map.entry("move", MoveCommand.class),
-          Map.entry("health", HealthCommand.class),
-          Map.entry("doctor", DoctorCommand.class),
-          Map.entry("backup", BackupCommand.class),
-          Map.entry("upgrade", UpgradeCommand.class),
-          Map.entry("migrate", MigrateCommands.class),
-          Map.entry("import-swarm", ImportSwarmCommand.class),
-          Map.entry("net", NetCommand.class),
-          Map.entry("version", VersionCommand.class),
-          Map.entry("api", ApiCommand.class));
 
   @Option(
       names = {"-h", "--help"},
@@ -168,8 +81,8 @@ public final class Main {
         Stream.of(arguments)
             .takeWhile(word -> !word.equals(name))
             .noneMatch(word -> word.matches("-h|--help"));
-    var chosen = COMMANDS.stream().filter(command -> command.getKey().equals(name)).toList();
-    return commandLine(isPlain && !chosen.isEmpty() ? chosen : COMMANDS);
+    var chosen = CommandList.ALL.stream().filter(command -> command.name().equals(name)).toList();
+    return commandLine(isPlain && !chosen.isEmpty() ? chosen : CommandList.ALL);
   }
 
   private static String subcommand(String[] arguments) {
@@ -191,13 +104,21 @@ public final class Main {
 
   /** Returns all commands that are clients of the API. */
   public static CommandLine commandLine() {
-    return commandLine(COMMANDS);
+    return commandLine(CommandList.ALL);
   }
 
-  private static CommandLine commandLine(List<Map.Entry<String, Class<?>>> commands) {
+  private static CommandLine commandLine(List<CommandList.Entry> commands) {
     Main main = new Main();
     CommandLine skep = new CommandLine(main);
-    commands.forEach(command -> skep.addSubcommand(command.getKey(), command.getValue()));
+    for (CommandList.Entry command : commands) {
+      if (command.type() != null) {
+        skep.addSubcommand(command.name(), command.type());
+      }
+    }
+    UsageMessageSpec usage = skep.getCommandSpec().usageMessage();
+    usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, _ -> CommandList.help());
     // What follows the moment belongs to another command.
     Optional.ofNullable(skep.getSubcommands().get("at"))
         .ifPresent(at -> at.setStopAtPositional(true));
@@ -233,13 +154,23 @@ public final class Main {
 
   private static String words(ParameterException e) {
     if (e instanceof UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
-      List<String> meant = unknown.getSuggestions();
+      List<String> meant = suggestions(unknown);
       return "unknown command or option '"
           + unknown.getUnmatched().getFirst()
           + "'"
           + (meant.isEmpty() ? "" : ", did you mean '" + meant.getFirst() + "'?");
     }
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("wrong arguments");
+  }
+
+  private static List<String> suggestions(UnmatchedArgumentException unknown) {
+    if (unknown.getCommandLine().getParent() != null) {
+      return unknown.getSuggestions();
+    }
+    CommandList.addMissing(unknown.getCommandLine());
+    return CommandList.meantBy(unknown.getUnmatched().getFirst())
+        .map(List::of)
+        .orElseGet(unknown::getSuggestions);
   }
 
   private static int say(CommandLine command, String words) {

@@ -2,8 +2,11 @@ package io.skep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.daemon.DaemonMain;
 import io.skep.testbed.LocalDaemon;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class ChosenCommandTest {
@@ -31,5 +34,38 @@ final class ChosenCommandTest {
         .contains("rollback");
     assertThat(LocalDaemon.run(Main.commandLineFor("rollbak"), "rollbak").err())
         .contains("did you mean 'rollback'");
+  }
+
+  @Test
+  void theHelpStartsWithTheEverydayCommandsAndHasOneLineForEach() {
+    String help = LocalDaemon.run(Main.commandLine(), "--help").out();
+    assertThat(help)
+        .containsSubsequence(
+            "Everyday commands:\n  deploy ",
+            "\n  why ",
+            "Go back:",
+            "\n  backup ",
+            "\n  restore ",
+            "Options:");
+    assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+    DaemonMain.commandLine()
+        .getSubcommands()
+        .keySet()
+        .forEach(name -> assertThat(help).containsOnlyOnce("\n  " + name + " "));
+    assertThat(LocalDaemon.run(Main.commandLine(), "data", "--help").out())
+        .contains("cancel")
+        .doesNotContain("Everyday");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "status, skep health",
+    "logs web, docker service logs",
+    "node ls, docker node",
+    "restor, restore"
+  })
+  void aGuessLeadsToWhatWasMeant(String guess, String meant) {
+    assertThat(LocalDaemon.run(Main.commandLine(), guess.split(" ")).err())
+        .contains("did you mean '" + meant + "'");
   }
 }
