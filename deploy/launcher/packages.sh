@@ -35,6 +35,7 @@ want_tests() {
   want_build
   is_root || return 0 # without root, the tests that need the rest are skipped
   want_engine
+  want zsh zsh
   want busybox busybox
   want wireguard-go wireguard-go # for kernels without WireGuard
   want conntrack conntrack

@@ -1,8 +1,8 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.cli.CompletionCommand;
 import io.skep.cli.Main;
 import io.skep.daemon.DaemonMain;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.codegen.docgen.manpage.ManPageGenerator;
 
@@ -12,11 +12,14 @@ void main(String[] arguments) throws IOException {
   Path share = Path.of(arguments[1]);
   CommandLine skep = Main.commandLine();
   DaemonMain.commandLine().getSubcommands().forEach(skep::addSubcommand);
-  Files.writeString(
-      Files.createDirectories(share.resolve("bash-completion/completions")).resolve("skep"),
-      AutoComplete.bash("skep", skep));
   ManPageGenerator.generateManPage(
       share.resolve("man/man1").toFile(), null, new boolean[0], true, skep.getCommandSpec());
+  Files.writeString(
+      Files.createDirectories(share.resolve("bash-completion/completions")).resolve("skep"),
+      CompletionCommand.script("bash", skep));
+  Files.writeString(
+      Files.createDirectories(share.resolve("zsh/vendor-completions")).resolve("_skep"),
+      CompletionCommand.script("zsh", skep));
   licenses(target, Files.createDirectories(share.resolve("doc/skep/licenses")));
 }
 

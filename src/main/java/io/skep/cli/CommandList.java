@@ -134,6 +134,10 @@ final class CommandList {
                   "import-swarm",
                   ImportSwarmCommand.class,
                   "Copy services from a Docker Swarm that keeps running"),
+              new Entry(
+                  "completion",
+                  CompletionCommand.class,
+                  "Print the completion script for bash or zsh"),
               new Entry("daemon", null, "Run the daemon in the foreground"),
               new Entry("config", null, "Check the daemon's configuration file")),
           group(
