@@ -31,6 +31,7 @@ public final class RetentionRoutes {
     if (horizon.index() > 0) {
       json.put("time", horizon.time().toString());
     }
+    json.put("last", gate.manager().view().current().index());
     json.put("removed", horizon.events());
     json.put("archived", horizon.archived());
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));

@@ -18,11 +18,12 @@ import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -48,6 +49,8 @@ public final class LogCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final Duration RETRY = Duration.ofMillis(500);
+
+  private static final int LONGEST_TAIL = 10_000;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -105,6 +108,13 @@ public final class LogCommand implements Callable<Integer> {
       description = "keep running and show new events")
   boolean follow;
 
+  @Option(
+      names = {"-n", "--tail"},
+      paramLabel = "N",
+      description =
+          "only the last N of the chosen events, at most " + LONGEST_TAIL + " (default: all)")
+  String tail = "all";
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Clock clock = Clock.system(ZoneId.systemDefault());
@@ -114,8 +124,17 @@ public final class LogCommand implements Callable<Integer> {
 
   private boolean anythingRead;
 
+  /** The last lines so far, while the tail is being looked for; else null. */
+  private @Nullable Deque<String> held;
+
   @Override
   public Integer call() {
+    boolean isAll = tail.equals("all");
+    if (!isAll && !(tail.matches("\\d{1,9}") && Integer.parseInt(tail) <= LONGEST_TAIL)) {
+      throw new CommandFailed(
+          "--tail: " + tail + " (expected: all, or a number from 0 to " + LONGEST_TAIL + ")");
+    }
+    held = isAll ? null : new ArrayDeque<>();
     return archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
   }
 
@@ -154,6 +173,7 @@ public final class LogCommand implements Callable<Integer> {
         before = piece.last();
       }
     }
+    printHeld();
     return isWhole ? 0 : 1;
   }
 
@@ -182,9 +202,13 @@ public final class LogCommand implements Callable<Integer> {
     Instant lastHeard = clock.instant();
     try (ApiClient apiClient = apiClientOptions.stream()) {
       request = request == null ? null : parts(apiClient, request);
+      long first = held == null ? after : readTail(apiClient, held);
       ArchiveEnd.of(apiClient)
-          .filter(this::isAskedFor)
+          .filter(end -> isAskedFor(end, first))
           .ifPresent(end -> end.note(spec.commandLine().getErr()));
+      if (printHeld() && !follow) {
+        return 0;
+      }
       do {
         try {
           read(apiClient);
@@ -204,8 +228,44 @@ public final class LogCommand implements Callable<Integer> {
     return 0;
   }
 
-  private boolean isAskedFor(ArchiveEnd end) {
-    return after < end.index()
+  /** Reads ever longer ends of the log until one has enough events; returns where that begins. */
+  private long readTail(ApiClient apiClient, Deque<String> lines) {
+    long least = after;
+    int wanted = Integer.parseInt(tail);
+    // For these two options, the daemon knows best where to begin.
+    long last = since == null && request == null ? lastIndex(apiClient) : 0;
+    for (long length = wanted + 1L; ; length *= 16) {
+      long first = Math.max(least, last - length);
+      after = first;
+      lines.clear();
+      read(apiClient);
+      if (lines.size() == wanted || first == least) {
+        return first;
+      }
+    }
+  }
+
+  /** Returns 0 if the manager does not say, as one without a leader or of an earlier release. */
+  private static long lastIndex(ApiClient apiClient) {
+    try {
+      return apiClient.get("/skep/v1/retention").path("last").asLong();
+    } catch (CommandFailed _) {
+      return 0;
+    }
+  }
+
+  /** Prints the tail, and returns whether one was asked for. */
+  private boolean printHeld() {
+    if (held == null) {
+      return false;
+    }
+    held.forEach(spec.commandLine().getOut()::println);
+    held = null;
+    return true;
+  }
+
+  private boolean isAskedFor(ArchiveEnd end, long first) {
+    return first < end.index()
         && (since == null
             || !ArchiveOptions.isBefore(end.index(), end.time(), PastMoment.since(since, begun)));
   }
@@ -231,7 +291,7 @@ public final class LogCommand implements Callable<Integer> {
       anythingRead = true;
       var _ = ServerSentEvents.read(response.getBody(), this::print);
     } catch (IOException e) {
-      if (!follow) {
+      if (!follow || held != null) {
         throw new CommandFailed("the log broke off after index " + after + ": " + e.getMessage());
       }
     }
@@ -239,9 +299,15 @@ public final class LogCommand implements Callable<Integer> {
 
   private void print(String id, String data) {
     try {
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(apiClientOptions.json ? data : EventLine.of(PlainJson.MAPPER.readTree(data)));
-      out.flush();
+      String line = apiClientOptions.json ? data : EventLine.of(PlainJson.MAPPER.readTree(data));
+      if (held == null) {
+        spec.commandLine().getOut().println(line);
+      } else {
+        held.add(line);
+        if (held.size() > Integer.parseInt(tail)) {
+          held.remove();
+        }
+      }
       if (!id.isEmpty()) {
         after = Long.parseLong(id);
       }
@@ -252,7 +318,7 @@ public final class LogCommand implements Callable<Integer> {
 
   private String path() {
     StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(after);
-    append(path, "follow", follow ? "true" : null);
+    append(path, "follow", follow && held == null ? "true" : null);
     append(path, "told", apiClientOptions.json ? null : "true");
     append(path, "service", service);
     append(path, "object", object);

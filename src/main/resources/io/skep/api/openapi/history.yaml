@@ -240,6 +240,7 @@ components:
           format: date-time
           description: when that event was written; missing if the index is 0
         removed: { type: integer, description: how many earlier events have lost their content }
+        last: { type: integer, description: the index of the newest event }
         archived: { type: integer, description: the last event that is in the archive; 0 if none is }
     Stats:
       type: object
