@@ -101,7 +101,7 @@ final class CommandList {
                   TimelineCommand.class,
                   "Show the events around a point in time, by cause"),
               new Entry("diff", DiffCommand.class, "Compare the swarm at two points in time"),
-              new Entry("at", AtCommand.class, "Run a docker or skep command against a past state"),
+              new Entry("at", AtCommand.class, "Run any reading command against a past state"),
               new Entry("stats", StatsCommand.class, "Show availability and restarts, by week"),
               new Entry(
                   "what-if", WhatIfCommand.class, "Replay a period with other nodes or specs")),
@@ -126,7 +126,7 @@ final class CommandList {
               "Set up",
               new Entry("quickstart", null, "Start a swarm of one node with a sample service"),
               new Entry("stop", null, "Stop the daemon that quickstart started"),
-              new Entry("context", ContextCommand.class, "Point the docker command at Skep"),
+              new Entry("context", ContextCommand.class, "Point the Docker CLI at Skep"),
               new Entry("docker-socket", null, "Serve Skep's API at /run/docker.sock"),
               new Entry(
                   "migrate", MigrateCommands.class, "Move a whole Docker Swarm to Skep, or back"),
