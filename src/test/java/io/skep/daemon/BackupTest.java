@@ -90,6 +90,8 @@ final class BackupTest {
         .contains("expected: --to " + folder + "/new");
     assertThat(LocalDaemon.run(Main.commandLine(), "export", "--out", folder + "/file").err())
         .contains("is a backup");
+    assertThat(restore("file", "key", "--dry-run").orThrow()).startsWith("would restore");
+    assertThat(restore("cut", "key", "--dry-run").exit()).isOne();
     assertThat(folder.resolve("new/swarm")).doesNotExist();
     assertThat(restore("file", "key").orThrow()).startsWith("restored");
   }
