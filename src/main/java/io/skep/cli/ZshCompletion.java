@@ -35,7 +35,8 @@ final class ZshCompletion {
       text.append("\n}\n");
       return;
     }
-    text.append(" ':command:->command' '*::argument:->argument' && return\n  local -a names=(\n");
+    text.append(
+        " '(-):command:->command' '(-)*::argument:->argument' && return\n  local -a names=(\n");
     command
         .subcommands()
         .forEach(
@@ -73,7 +74,11 @@ final class ZshCompletion {
 
   private static String value(ArgSpec argument) {
     String label = argument.paramLabel();
-    return ":" + escaped(label) + (label.matches(".*(FILE|DIR|PATH).*") ? ":_files" : ": ");
+    return ":"
+        + escaped(label)
+        + (label.matches(".*(FILE|DIR|PATH).*")
+            ? ":_files"
+            : ":_guard \"^-*\" \"" + escaped(label) + "\"");
   }
 
   private static String summary(String[] description) {

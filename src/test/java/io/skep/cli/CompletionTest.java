@@ -38,7 +38,7 @@ final class CompletionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fpath=($PWD $fpath); compinit -uD", "compinit -uD; source ./_skep"})
+  @ValueSource(strings = {"fpath=($PWD $fpath); compinit -u -D", "compinit -u -D; source ./_skep"})
   void zshCompletesCommandsOptionsAndFiles(String load) throws IOException {
     assumeTrue(Files.exists(Path.of("/bin/zsh")), "needs zsh");
     assertThat(
