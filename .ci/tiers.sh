@@ -87,6 +87,7 @@ install_for_tier() {
   if is_root && ! $is_listing; then
     want shellcheck shellcheck
     want npm npm
+    [ "$tier" = fast ] || [ "$tier" = checks ] || want_apt_repository
     if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = ci ]; then
       want sshd openssh-server
       want dnsmasq dnsmasq-base
@@ -129,7 +130,7 @@ changed_since() {
 
 # Prints the jobs of the tier, in the form that .ci/jobs reads.
 print_jobs() {
-  steps='package tutorial compare host-networkd host-networkmanager'
+  steps='package apt tutorial compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
   (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
@@ -162,7 +163,7 @@ run_tier() {
     chosen) surefire "$@" || status=1 ;;
     *)
       print_jobs >"$reports/jobs"
-      ! grep -qE ' step:(package|tutorial|compare|host-[a-z]*) ' "$reports/jobs" ||
+      ! grep -qE ' step:(package|apt|tutorial|compare|host-[a-z]*) ' "$reports/jobs" ||
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
       sed -i '/^[0-9]* host fast /d' "$reports/jobs"

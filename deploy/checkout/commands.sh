@@ -121,6 +121,12 @@ run_checkout_command() {
   esac
 }
 
+want_apt_repository() {
+  want gpg gpg
+  want gpg-agent gpg-agent
+  want apt-ftparchive apt-utils
+}
+
 want_fresh_machines() {
   want mmdebstrap mmdebstrap
   want systemd-nspawn systemd-container

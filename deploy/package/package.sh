@@ -2,15 +2,21 @@
 
 package_usage() {
   cat <<'EOF'
-Usage: skep package [--arch amd64|arm64] [--no-caches] [tar] [deb] [client] [image]
+Usage: skep package [OPTIONS] [tar] [deb] [client] [image]
 
 Builds packages in target/dist; by default tar, deb and client. The client is the skep command
 alone, for any system with Java; the others have a Java runtime of their own. The image is made of
 Debian's packages, and needs root but neither an engine nor a registry.
 
-  --arch ARCH   the architecture, by default this machine's. Packages for another one have the
+  --arch ARCH   amd64 or arm64, by default this machine's. Packages for the other one have the
                 runtime of Debian 13 and no start-up caches
   --no-caches   leave out the start-up caches, the only files that differ from build to build
+  --signing-key KEY
+                also write an apt repository, signed with this GnuPG key: its ID in your keyring,
+                or a file from 'gpg --export-secret-keys'
+  --repository DIR
+                add to this repository, which keeps other versions and architectures
+                (default: a new one in target/dist/apt)
 EOF
 }
 
@@ -20,7 +26,7 @@ modules=$modules,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.jcm
 modules=$modules,jdk.naming.dns,jdk.net,jdk.unsupported
 
 package() {
-  kinds='' with_caches=1
+  kinds='' with_caches=1 signing_key='' repository=''
   host_arch=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
   arch=$host_arch
   while [ $# -gt 0 ]; do
@@ -28,6 +34,12 @@ package() {
     case $argument in
       --arch) arch=${1:-} && shift $(($# > 0)) ;;
       --arch=*) arch=${argument#*=} ;;
+      --signing-key=* | --repository=*) set -- "${argument%%=*}" "${argument#*=}" "$@" ;;
+      --signing-key | --repository)
+        [ -n "${1:-}" ] || die "$argument: no value (see 'skep package --help')"
+        if [ "$argument" = --repository ]; then repository=$(realpath -m "$1"); else signing_key=$1; fi
+        shift
+        ;;
       tar | deb | client | image) kinds="$kinds $argument" ;;
       --no-caches) with_caches= ;;
       -h | --help) package_usage && exit 0 ;;
@@ -46,7 +58,9 @@ package() {
   want zip zip
   want unzip unzip
   case $kinds in *image*) want mmdebstrap mmdebstrap ;; esac
+  [ -z "$signing_key" ] || want_apt_repository
   install_missing
+  check_repository
   find_java
   choose_runtime
 
@@ -75,7 +89,24 @@ package() {
   done
   cp "$home/target/bom.json" "$dist/skep-$release.cdx.json"
   (cd "$dist" && sha256sum skep* >SHA256SUMS && du -h "$dist"/*)
+  if [ -n "$signing_key" ]; then
+    publish "${repository:-$dist/apt}" "$dist"/*.deb
+    say "the apt repository is in ${repository:-$dist/apt}"
+  fi
   [ "$kinds" = " client" ] || say "the packages for nodes need $arch and glibc $(runtime_glibc) or newer"
+}
+
+publish() { "$home/deploy/package/apt-repository.sh" "$signing_key" "$@"; }
+
+# Refuses before the build what would be refused after it.
+check_repository() {
+  [ -n "$signing_key$repository" ] || return 0
+  [ -n "$signing_key" ] || die "--repository needs --signing-key"
+  case ${kinds:-deb} in *deb*) ;; *) die "--signing-key: the packages are$kinds (expected: also deb)" ;; esac
+  case $repository/ in
+    "$home"/target/dist/* | "$home"/target/package/*) die "--repository: $repository (expected: a directory that builds do not empty)" ;;
+  esac
+  publish "${repository:-$home/target/package/none}"
 }
 
 # Gives all files in the folder $1 the same time and usual modes.
