@@ -4,8 +4,8 @@ import io.skep.model.Rejection.Code;
 
 /**
  * What needs a format above the first. Code asks a view whether it allows a feature, or a node's
- * release whether it supports one, and compares no numbers. The table in {@code docs/reference/upgrades.md}
- * is generated from this one.
+ * release whether it supports one, and compares no numbers. The table in {@code
+ * docs/reference/upgrades.md} is generated from this one.
  */
 public enum Feature {
   SUBSCRIPTIONS(2, "a subscription"),

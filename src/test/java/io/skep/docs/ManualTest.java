@@ -1,8 +1,5 @@
 package io.skep.docs;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -11,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual's links lead somewhere, and what it names exists. */
 @Tag("integration")
@@ -50,15 +50,23 @@ final class ManualTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"README.md, docs", "docs/reference/README.md, docs/reference", "docs/dev/README.md, docs/dev"})
+  @CsvSource({
+    "README.md, docs",
+    "docs/reference/README.md, docs/reference",
+    "docs/dev/README.md, docs/dev"
+  })
   void anIndexLinksEveryPageOfItsDirectory(Path index, Path directory) {
-    assertThat(Links.targets(Page.read(index))).containsAll(pagesIn(directory).map(Page::file).filter(file -> !file.equals(index)).toList());
+    assertThat(Links.targets(Page.read(index)))
+        .containsAll(
+            pagesIn(directory).map(Page::file).filter(file -> !file.equals(index)).toList());
   }
 
   @Test
   void theManualStaysShort() {
     assertThat(pagesIn(Path.of("docs")).count()).isBetween(1L, 22L);
-    assertThat(pagesIn(Path.of("docs")).mapToInt(page -> page.text().split("\\s+").length).sum()).as("words; rare cases belong in docs/reference").isLessThanOrEqualTo(27_000);
+    assertThat(pagesIn(Path.of("docs")).mapToInt(page -> page.text().split("\\s+").length).sum())
+        .as("words; rare cases belong in docs/reference")
+        .isLessThanOrEqualTo(27_000);
   }
 
   private static Stream<Page> pagesIn(Path directory) {
@@ -73,7 +81,7 @@ final class ManualTest {
             "src", "multi-jvm-tests", "deploy", "config", "docs", ".ci", "skep", "pom.xml")) {
       String source = isPage(file) ? "" : Sources.read(file);
       // What a release has stored names the pages of that release.
-if (source.contains("docs/") && !file.startsWith("src/test/resources/releases")) {
+      if (source.contains("docs/") && !file.startsWith("src/test/resources/releases")) {
         Page.find(PAGE_PATH, source).stream()
             .filter(path -> !Files.exists(Path.of(path.text())))
             .forEach(path -> faults.add(file + ":" + path.line() + ": no page " + path.text()));

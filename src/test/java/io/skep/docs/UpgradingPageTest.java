@@ -50,7 +50,8 @@ final class UpgradingPageTest {
       case EXEC_RECORDS -> "../jobs.md#open-a-shell-in-a-running-task";
       case APPROVAL_ENDS -> "../access.md#require-a-second-persons-approval";
       case REQUEST_RECORDS -> "history.md#what-is-recorded";
-      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES -> "../deploy.md";
+      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES ->
+          "../deploy.md";
       case IMAGE_SENDING -> "deployments.md#images-without-a-registry";
       case ONE_OFF_TASKS -> "../jobs.md#run-a-one-off-command";
       case CANARIES -> "../deploy.md#try-a-release-on-canaries";
@@ -63,8 +64,8 @@ final class UpgradingPageTest {
       case IMAGE_CLEANUP -> "../nodes.md#clean-up-old-images";
       case LAST_OUTPUT -> "health.md#last-output";
       case PULLS_AHEAD -> "deployments.md#images-are-pulled-ahead";
-      case CONTAINER_OPTIONS -> "../compose-files.md#container-options";
-      case COMPOSE_CHECKS -> "../compose-files.md#health-checks";
+      case CONTAINER_OPTIONS -> "compose-files.md#container-options";
+      case COMPOSE_CHECKS -> "compose-files.md#health-checks";
       case USAGE -> "health.md#usage-samples";
       case HOST_MTU -> "networks.md#mtu";
       case TASK_WAYS -> "networks.md#diagnostics";

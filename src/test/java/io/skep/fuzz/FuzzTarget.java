@@ -3,8 +3,8 @@ package io.skep.fuzz;
 import java.util.List;
 
 /**
- * A parser, with the laws that it must keep for every input; see docs/dev/fuzzing.md. Jazzer and the
- * fast tests run the same targets.
+ * A parser, with the laws that it must keep for every input; see docs/dev/fuzzing.md. Jazzer and
+ * the fast tests run the same targets.
  */
 public interface FuzzTarget {
   /** Valid inputs, from which the others are derived. */

@@ -97,7 +97,11 @@ public final class ComponentHealth {
   private static String proof(ExaminedManager manager) {
     return manager
         .unsigned()
-        .map(why -> "This manager does not sign its log any more: " + why + "; see docs/reference/history.md")
+        .map(
+            why ->
+                "This manager does not sign its log any more: "
+                    + why
+                    + "; see docs/reference/history.md")
         .orElse(OK);
   }
 

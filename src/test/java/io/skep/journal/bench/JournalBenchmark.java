@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Measures throughput and latency of the Raft journal with persistent actors, compared to a loop
  * that writes 256 bytes with fsync on the same disk.
  *
- * <p>See {@code docs/dev/benchmarks.md}. Arguments: a directory on the disk to measure, and the seconds
- * for each measurement.
+ * <p>See {@code docs/dev/benchmarks.md}. Arguments: a directory on the disk to measure, and the
+ * seconds for each measurement.
  */
 public final class JournalBenchmark {
   private JournalBenchmark() {}

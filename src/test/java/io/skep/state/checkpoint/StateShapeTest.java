@@ -30,7 +30,8 @@ final class StateShapeTest {
       Files.write(SHAPE, now);
     }
     assertThat(now)
-        .as("see 'Recorded states' in docs/dev/storage-format.md; -Dgolden.write=true accepts a change")
+        .as(
+            "see 'Recorded states' in docs/dev/storage-format.md; -Dgolden.write=true accepts a change")
         .containsExactlyElementsOf(Files.readAllLines(SHAPE));
   }
 
