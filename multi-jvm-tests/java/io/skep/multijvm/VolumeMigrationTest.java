@@ -138,7 +138,7 @@ final class VolumeMigrationTest {
         .contains("create volume shop_files");
     assertThat(driver.calls(Rpc.CREATE)).hasSize(calls);
     assertThat(skep.skep(deploy.split(" ")).out())
-        .contains("was taken back", "tear", "Volume shop_files stays");
+        .contains("was rolled back", "tear", "Volume shop_files stays");
     skep.docker().ok("volume", "rm", "shop_files");
     Files.writeString(file, STACK);
     skep.skep(deploy.split(" ")).orThrow();

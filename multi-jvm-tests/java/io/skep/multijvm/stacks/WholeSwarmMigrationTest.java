@@ -172,7 +172,7 @@ final class WholeSwarmMigrationTest {
       Ran alone = swarm.run("m1", "start", "--yes", "--without=w1", "--timeout=5s");
       DockerCli skep = swarm.skep();
       assertThat(alone.out()).contains("Skep has all services");
-      assertThat(alone.err()).contains("data are on w1, which has not moved");
+      assertThat(alone.err()).contains("data is on w1, which has not moved");
       assertThat(skep.ok("service", "ps", "--no-trunc", "db"))
           .contains("waiting for w1 (not joined yet)");
       assertThat(skep.ok("service", "ps", "--no-trunc", "web"))

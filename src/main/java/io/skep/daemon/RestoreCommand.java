@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     name = "restore",
     mixinStandardHelpOptions = true,
     description = {
-      "Create a swarm of one manager from a backup, or from a past moment of another swarm.",
+      "Create a swarm of one manager from a backup, or from a point in time of another swarm.",
       "Without --take-over, the old swarm can keep running: nodes must join the new swarm,"
           + " and its webhooks are stopped."
     })
@@ -73,7 +73,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "WHEN",
-      description = "the moment to restore: " + PastMoment.FORMS)
+      description = "the point in time to restore: " + PastMoment.FORMS)
   private String when = "";
 
   @Option(

@@ -44,7 +44,7 @@ public enum Feature {
   LAST_OUTPUT(3, "the last output of failed tasks", "none is kept"),
   PULLS_AHEAD(3, "pulling an update's image ahead", "each task pulls at its turn"),
   CONTAINER_NAMES(3, "updating a plain container's names", "they stay as they were at first"),
-  USAGE(3, "measuring processor and memory", "only upgraded nodes do so"),
+  USAGE(3, "measuring CPU and memory", "only upgraded nodes do so"),
   HOST_CHECKS(3, "checking a host's network settings", "only upgraded nodes are checked"),
   NODE_CONDITIONS(4, "a condition of a node", "only the node shows it, and still gets tasks"),
   /** The firewall of an earlier node may call the probed port closed. */

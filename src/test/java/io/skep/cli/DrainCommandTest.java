@@ -84,7 +84,7 @@ final class DrainCommandTest {
     assertThat(daemon.skep("why", detached.at("/tasks/0/task").asText()).orThrow())
         .contains("its node is being drained");
     update(spec -> spec.put("Availability", "active"));
-    assertThat(waiting.join().err()).contains("was called off");
+    assertThat(waiting.join().err()).contains("was cancelled");
     assertThat(daemon.get("/nodes/" + node).at("/Spec/Labels")).isEmpty();
 
     Ran late = daemon.skep("drain", node, "--deadline", "1s");

@@ -21,9 +21,10 @@ import picocli.CommandLine.Spec;
 /** {@code skep diff}: shows what differs between two moments of the swarm. */
 @Command(
     name = "diff",
-    description = "Show how nodes, services, tasks and other objects differ between two moments.")
+    description =
+        "Show how nodes, services, tasks and other objects differ between two points in time.")
 public final class DiffCommand implements Callable<Integer> {
-  private static final String WHEN = "the first moment: " + PastMoment.FORMS;
+  private static final String WHEN = "the first point in time: " + PastMoment.FORMS;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -34,7 +35,7 @@ public final class DiffCommand implements Callable<Integer> {
   @Option(
       names = "--to",
       paramLabel = "WHEN",
-      description = "the second moment, in the same forms (default: now)")
+      description = "the second point in time, in the same forms (default: now)")
   @Nullable String to;
 
   @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")

@@ -59,10 +59,13 @@ public final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "only events from this moment on: " + PastMoment.FORMS)
+      description = "only events from this point in time on: " + PastMoment.FORMS)
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "only events up to this moment")
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "only events up to this point in time")
   @Nullable String until;
 
   @Option(

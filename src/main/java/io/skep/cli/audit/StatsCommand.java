@@ -55,10 +55,14 @@ public final class StatsCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "begin with the week of this moment: a week (2026-W05), " + PastMoment.FORMS)
+      description =
+          "begin with the week of this point in time: a week (2026-W05), " + PastMoment.FORMS)
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "end with the week of this moment")
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "end with the week of this point in time")
   @Nullable String until;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "timeline",
     description = {
-      "Show what happened around a moment, each event below the one that caused it.",
-      "By default, the moment is the last failure of a task or node in the past day."
+      "Show what happened around a point in time, each event below the one that caused it.",
+      "By default, the point in time is the last failure of a task or node in the past day."
     })
 public final class TimelineCommand implements Callable<Integer> {
   private static final Duration DAY = Duration.ofDays(1);
@@ -57,21 +57,24 @@ public final class TimelineCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
 
-  @Option(names = "--at", paramLabel = "TIME", description = "the moment: " + PastMoment.FORMS)
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "the point in time: " + PastMoment.FORMS)
   @Nullable String at;
 
   @Option(
       names = "--before",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "how long before the moment to begin (default: ${DEFAULT-VALUE})")
+      description = "how long before the point in time to begin (default: ${DEFAULT-VALUE})")
   String before = "";
 
   @Option(
       names = "--after",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "how long after the moment to end (default: ${DEFAULT-VALUE})")
+      description = "how long after the point in time to end (default: ${DEFAULT-VALUE})")
   String after = "";
 
   @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")

@@ -147,7 +147,7 @@ public final class UndoCommand implements Callable<Integer> {
     }
     if (plan.path("steps").isEmpty()) {
       out.println(
-          "nothing to do: it has been taken back already, or it was a run, a scaling or a rebalance,"
+          "nothing to do: it has been undone already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
     } else if (consent.isGiven("Undo?", InScript.PREVIEWS)) {
       run(apiClient, plan.path("steps"));

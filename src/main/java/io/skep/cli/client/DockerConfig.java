@@ -47,7 +47,7 @@ public record DockerConfig(Path folder) {
       return parse(file, text).path(CURRENT).asText("");
     } catch (IOException e) {
       if (text.contains(CURRENT)) {
-        throw new CommandFailed(e.getMessage() + "; mend it, or give --context or --host");
+        throw new CommandFailed(e.getMessage() + "; fix it, or give --context or --host");
       }
       return "";
     }

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "deploy",
     description = {
-      "Deploy Compose files as one change, which is taken back if it fails.",
-      "Exit code: 0 done, 1 refused, 3 taken back, 4 failed and changes remain, 5 outcome unknown."
+      "Deploy Compose files as one change, which is rolled back if it fails.",
+      "Exit code: 0 done, 1 refused, 3 rolled back, 4 failed and changes remain, 5 outcome unknown."
     })
 public final class DeployCommand implements Callable<Integer> {
   private static final int INFO_SECONDS = 10;

@@ -99,7 +99,7 @@ public final class DeploymentCommands {
     }
   }
 
-  @Command(name = "cancel", description = "Stop a deployment, and take it back.")
+  @Command(name = "cancel", description = "Stop a deployment, and roll it back.")
   int cancel(
       @Mixin Consent consent,
       @Mixin ApiClientOptions api,

@@ -163,7 +163,7 @@ final class DeploymentWatch {
     String outcome =
         switch (deployment.path("state").asText()) {
           case "succeeded" -> "succeeded";
-          case "rolled_back" -> "failed, and was taken back";
+          case "rolled_back" -> "failed, and was rolled back";
           case "failed" -> "failed, and changes of it remain";
           default -> "is " + state(deployment);
         };

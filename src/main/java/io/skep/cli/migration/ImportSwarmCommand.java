@@ -101,7 +101,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
       options.print(spec, steps, table(steps)::print);
       if (!Collections.disjoint(steps.findValuesAsText("action"), Set.of("failed", "missing"))) {
         throw new CommandFailed(
-            "not all was copied: mend what has failed or is missing, and run this again");
+            "not all was copied: fix what has failed or is missing, and run this again");
       }
       return 0;
     }

@@ -248,9 +248,9 @@ final class MigrateStartCommand implements Callable<Integer> {
                   lacking.get(),
                   later.isEmpty()
                       ? ""
-                      : "; data are on " + String.join(", ", later) + ", which has not moved"));
+                      : "; data is on " + String.join(", ", later) + ", which has not moved"));
     }
-    progress.say("The swarm has moved. When you are content, run 'skep migrate finish' here.");
+    progress.say("The swarm has moved. When everything works, run 'skep migrate finish' here.");
   }
 
   private static void requireDone(ArrayNode steps, Progress progress) {

@@ -77,7 +77,7 @@ record PlanReport(ObjectNode json) {
   void requireAccepted() {
     if (isRefused()) {
       throw new CommandFailed(
-          "the swarm cannot move as it is; mend what is refused, and run this again");
+          "the swarm cannot move as it is; fix what is refused, and run this again");
     }
   }
 }

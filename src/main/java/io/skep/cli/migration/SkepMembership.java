@@ -38,7 +38,7 @@ record SkepMembership(ApiClient api, Progress progress) {
     for (JsonNode check : api.get("/skep/v1/doctor").path("checks")) {
       if (check.path("status").asText().equals("error")) {
         throw new CommandFailed(
-            "'skep doctor' finds an error on this host; mend it first: "
+            "'skep doctor' finds an error on this host; fix it first: "
                 + check.path("detail").asText());
       }
     }

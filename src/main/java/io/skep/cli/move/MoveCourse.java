@@ -136,7 +136,7 @@ public final class MoveCourse {
     }
     if (!notRunning(move).isEmpty()) {
       throw new CommandFailed(
-          "the data have moved, but "
+          "the data has moved, but "
               + String.join(", ", notRunning(move).keySet())
               + " does not run yet");
     }

@@ -8,7 +8,7 @@ public final class MoveOptions {
       names = "--to",
       paramLabel = "NODE",
       description =
-          "the node that the data move to (default: one that fits, with the fewest tasks)")
+          "the node that the data moves to (default: one that fits, with the fewest tasks)")
   String to = "";
 
   @Option(

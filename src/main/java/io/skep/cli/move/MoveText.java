@@ -54,7 +54,7 @@ final class MoveText {
     for (int i = 0; i <= move.path("part").asInt(); i++) {
       JsonNode part = parts.path(i);
       if (part.path("moved").asBoolean()) {
-        once("moved " + i, "", brief(part) + ": its data are on " + part.at("/to/name").asText());
+        once("moved " + i, "", brief(part) + ": its data is on " + part.at("/to/name").asText());
         for (JsonNode copy : part.path("replaced")) {
           once(
               copy.asText(),

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     name = "drain",
     description =
         "Move all tasks off a node without downtime: show the plan, then the progress. The exit"
-            + " code is 1 if the drain is called off, the deadline stops a task, or a replacement does"
+            + " code is 1 if the drain is cancelled, the deadline stops a task, or a replacement does"
             + " not run.")
 public final class DrainCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
@@ -223,7 +223,7 @@ public final class DrainCommand implements Callable<Integer> {
   private static void requireSuccess(JsonNode progress) {
     String name = progress.path("name").asText();
     if (progress.path("state").asText().equals("none")) {
-      throw new CommandFailed("the drain of " + name + " was called off");
+      throw new CommandFailed("the drain of " + name + " was cancelled");
     }
     if (!progress.path("clean").asBoolean()) {
       throw new CommandFailed(

@@ -61,7 +61,7 @@ final class PlanText {
         out.printf(
             "slot %s waits: %s%n",
             task.path("slot") + mark(task),
-            task.path("error").asText() + (task.has("canary") ? "; it would be taken back" : ""));
+            task.path("error").asText() + (task.has("canary") ? "; it would be rolled back" : ""));
       }
       kept += task.path("action").asText().equals("keep") ? 1 : 0;
     }

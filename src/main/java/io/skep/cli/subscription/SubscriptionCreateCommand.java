@@ -68,7 +68,9 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       names = "--after",
       paramLabel = "WHEN",
       description =
-          "begin after this moment: " + PastMoment.FORMS + "; 0 for the whole log (default: now)")
+          "begin after this point in time: "
+              + PastMoment.FORMS
+              + "; 0 for the whole log (default: now)")
   @Nullable String after;
 
   @Option(names = "--webhook", paramLabel = "URL", description = "send the events to this URL")

@@ -51,7 +51,7 @@ components:
       in: query
       schema: { type: string }
       description: >-
-        shows the state at this moment: the index of an event, a time such as 2026-01-31T10:00:00Z,
+        shows the state at this point in time: the index of an event, a time such as 2026-01-31T10:00:00Z,
         or a duration ago such as 2h
     AsOfHeader:
       name: X-Skep-As-Of

@@ -57,7 +57,7 @@ paths:
     post:
       operationId: cancelDeployment
       tags: [Services and tasks]
-      summary: Stops a deployment, and takes it back
+      summary: Stops a deployment, and rolls it back
       parameters:
         - { $ref: "#/components/parameters/Deployment" }
       requestBody:
@@ -73,7 +73,7 @@ paths:
     post:
       operationId: undoDeployment
       tags: [Services and tasks]
-      summary: Starts a deployment that takes back one which has ended
+      summary: Starts a deployment that undoes one which has ended
       parameters:
         - { $ref: "#/components/parameters/Deployment" }
         - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
@@ -164,7 +164,7 @@ components:
         commit: { type: string, description: the version of the sources }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
         allowPending: { type: boolean, description: go on without tasks that find no node }
-        rollback: { type: boolean, description: "take it back if it fails (default: true)" }
+        rollback: { type: boolean, description: "roll it back if it fails (default: true)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     UndoDeploymentRequest:
       type: object
@@ -173,7 +173,7 @@ components:
         commit: { type: string, description: the version of the sources }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
         allowPending: { type: boolean, description: go on without tasks that find no node }
-        rollback: { type: boolean, description: "take it back if it fails (default: true)" }
+        rollback: { type: boolean, description: "roll it back if it fails (default: true)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     CancelRequest:
       type: object

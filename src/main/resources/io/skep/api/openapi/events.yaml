@@ -32,12 +32,12 @@ paths:
           in: query
           schema: { type: string }
           description: >-
-            only events from this moment on: the index of an event, a time such as
+            only events from this point in time on: the index of an event, a time such as
             2026-01-31T10:00:00Z, or a duration ago such as 2h
         - name: until
           in: query
           schema: { type: string }
-          description: only events up to this moment, in the same forms
+          description: only events up to this point in time, in the same forms
         - name: request
           in: query
           schema: { type: string }

@@ -1,4 +1,4 @@
-# The health of services, and the processor time and memory that tasks use.
+# The health of services, and the CPU time and memory that tasks use.
 paths:
   /skep/v1/services/{id}/health:
     get:
@@ -21,7 +21,7 @@ paths:
     get:
       operationId: getServiceUsage
       tags: [Services and tasks]
-      summary: Returns the recent use of processor and memory by a service's tasks
+      summary: Returns the recent use of CPU and memory by a service's tasks
       parameters:
         - { $ref: "#/components/parameters/Service" }
         - name: seconds
@@ -39,7 +39,7 @@ paths:
     get:
       operationId: getNodeUsage
       tags: [Services and tasks]
-      summary: Returns the recent use of processor and memory by the tasks on a node
+      summary: Returns the recent use of CPU and memory by the tasks on a node
       parameters:
         - { $ref: "#/components/parameters/Node" }
         - name: seconds

@@ -74,7 +74,7 @@ paths:
     get:
       operationId: diff
       tags: [History]
-      summary: Compares the swarm at two moments. Objects that existed only in between are not shown
+      summary: Compares the swarm at two points in time. Objects that existed only in between are not shown
       parameters:
         - name: from
           in: query
@@ -101,10 +101,10 @@ paths:
           description: the differences
           content: { application/json: { schema: { $ref: "#/components/schemas/Diff" } } }
         "400":
-          description: a moment is neither an index nor a time, or has not come yet
+          description: a point in time is neither an index nor a time, or has not come yet
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "404":
-          description: there was no swarm at this moment, or no such service or node
+          description: there was no swarm at this point in time, or no such service or node
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "410": { $ref: "#/components/responses/Gone" }
   /skep/v1/stats:
@@ -310,7 +310,7 @@ components:
         conflicts:
           type: array
           items: { type: string }
-          description: what cannot be taken back, and why
+          description: what cannot be undone, and why
         notes:
           type: array
           items: { type: string }
@@ -318,7 +318,7 @@ components:
         stacks:
           type: array
           items: { $ref: "#/components/schemas/StackCommand" }
-          description: those that are taken back; with `since`, all from then on
+          description: those that are undone; with `since`, all from then on
     UndoStep:
       type: object
       required: [action, kind, id, name, changed, method, path, differences]

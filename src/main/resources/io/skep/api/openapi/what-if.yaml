@@ -16,10 +16,10 @@ paths:
             server-sent events: `percent` while the replay runs, then `report` or `error`
           content: { text/event-stream: { schema: { $ref: "#/components/schemas/WhatIfMessage" } } }
         "400":
-          description: a moment is neither an index nor a time, or has not come yet
+          description: a point in time is neither an index nor a time, or has not come yet
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "404":
-          description: there was no swarm at this moment, or no such service or node
+          description: there was no swarm at this point in time, or no such service or node
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "410": { $ref: "#/components/responses/Gone" }
         "429":

@@ -196,7 +196,7 @@ final class DataMovesTest {
     String out =
         manager.skep("drain", "--move-data", "--leave-data", "--yes", ids.get("a")).orThrow();
 
-    assertThat(out).contains("db.1: its data are on").endsWith("is drained\n");
+    assertThat(out).contains("db.1: its data is on").endsWith("is drained\n");
     assertThat(nodesOf("db")).containsExactly(ids.get("b"));
     assertThat(file("b", "rows")).hasContent("mine");
     assertThat(file("b", "taken")).hasContent("somebody else's");
