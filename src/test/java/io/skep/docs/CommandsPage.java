@@ -113,6 +113,7 @@ final class CommandsPage {
       List<String> names =
           Arrays.stream(option.names()).sorted(Comparator.comparingInt(String::length)).toList();
       name = String.join("`, `", names) + (option.arity().max() > 0 ? " " + name : "");
+      name += option.negatable() ? "`, `--no-" + option.longestName().substring(2) : "";
     }
     return List.of("`" + name + "`", Markdown.withCode(String.join(" ", argument.description())));
   }

@@ -47,7 +47,7 @@ final class UpgradingPageTest {
       case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "../networking.md";
       case RETENTION -> "../history.md#limit-the-size-of-the-history";
       case ACCESS_CONTROL, CLIENT_CA_ROTATION -> "../access.md";
-      case EXEC_RECORDS -> "../jobs.md#open-a-shell-in-a-running-task";
+      case EXEC_RECORDS -> "jobs.md";
       case APPROVAL_ENDS -> "../access.md#require-a-second-persons-approval";
       case REQUEST_RECORDS -> "history.md#what-is-recorded";
       case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES ->
