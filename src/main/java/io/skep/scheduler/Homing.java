@@ -151,7 +151,7 @@ record Homing(
     }
     if (refusal.isPresent()) {
       return policy instanceof DataPolicy.After(Duration patience)
-          ? waitAtMost(patience, task, node, home, refusal.get())
+          ? waitAtMost(patience, task, pipeline, node, home, refusal.get())
           : ruledOut(service, policy, home, refusal.get());
     }
     // A node that was down may still run the old container, and two must not open one database.
@@ -247,7 +247,8 @@ record Homing(
         : new Leave(why);
   }
 
-  private Choice waitAtMost(Duration patience, Task task, NodeInfo node, Home home, String why) {
+  private Choice waitAtMost(
+      Duration patience, Task task, Pipeline pipeline, NodeInfo node, Home home, String why) {
     // Only the view's times follow a step of the clock.
     Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // The time in which a sick node was ready does not count: its reboot must not cost the data.
@@ -256,7 +257,10 @@ record Homing(
     Instant since = countsFromChange ? changed : task.createdAt();
     // If the time ran out while nobody led, as in a power cut, the node may be about to start.
     Instant until = (since.plus(patience).isBefore(leadsSince) ? leadsSince : since).plus(patience);
-    String end = "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS);
+    String end =
+        nodes.values().stream().anyMatch(pipeline::fits)
+            ? "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS)
+            : "no other node can take the task now";
     return now.isBefore(until)
         ? new Wait(node.id(), waiting(home, why) + end, until)
         : new Leave(why);
