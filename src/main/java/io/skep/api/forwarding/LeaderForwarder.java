@@ -86,7 +86,8 @@ final class LeaderForwarder {
         new Call(
             request,
             approvals.guarding(here),
-            managers.self() + "-" + request.id(),
+            // The start of the ID is enough to tell the managers apart, and people type this.
+            "%.6s-%s".formatted(managers.self(), request.id()),
             view.current().index(),
             deadline.getAsLong());
     return held.isAnyWaiting() && !commands.hasLeader() && !ForwardedRequest.isForwarded(request)
