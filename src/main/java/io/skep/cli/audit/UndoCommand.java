@@ -85,7 +85,9 @@ public final class UndoCommand implements Callable<Integer> {
             + since
             + (after == 0 ? "" : "&after=" + after);
     UndoList list =
-        new UndoList(unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since));
+        new UndoList(
+            unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since),
+            UndoList.deployments(apiClient));
     try (Response response = apiClient.open(reveal.in(path))) {
       ServerSentEvents.read(
           response.getBody(), (id, data) -> list.add(ServerSentEvents.json(data)));

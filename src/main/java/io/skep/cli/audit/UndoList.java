@@ -2,7 +2,10 @@ package io.skep.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Moment;
 import io.skep.model.json.PlainJson;
 import java.util.HashMap;
@@ -12,15 +15,19 @@ import java.util.Set;
 /** The lines of {@code skep undo}: one for each request, or for all of one command for a stack. */
 final class UndoList {
   private static final int LONGEST = 160;
+  private static final int NOT_FOUND = 404;
   private static final Set<String> UNDOABLE =
       Set.of("service", "network", "secret", "config", "volume", "node", "swarm");
 
   private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
   private final Map<String, ObjectNode> lineOfCommand = new HashMap<>();
+  private final Map<String, String> stateOfDeployment = new HashMap<>();
   private final ArrayNode lines = PlainJson.MAPPER.createArrayNode();
 
-  /** Creates an empty list that knows the commands for stacks. */
-  UndoList(JsonNode commands) {
+  /** Creates an empty list that knows the commands for stacks, and the deployments. */
+  UndoList(JsonNode commands, JsonNode deployments) {
+    deployments.forEach(
+        each -> stateOfDeployment.put(each.path("id").asText(), each.path("state").asText()));
     for (JsonNode command : commands) {
       if (command.path("requests").size() > 1) {
         command.path("requests").forEach(id -> commandOfRequest.put(id.asText(), command));
@@ -28,10 +35,25 @@ final class UndoList {
     }
   }
 
+  /** Returns the deployments; none for a daemon of a release without them. */
+  static JsonNode deployments(ApiClient apiClient) {
+    try {
+      return apiClient.get("/skep/v1/deployments");
+    } catch (CommandFailed e) {
+      if (e.status() == NOT_FOUND) {
+        return MissingNode.getInstance();
+      }
+      throw e;
+    }
+  }
+
   void add(JsonNode event) {
     if (event.path("event").asText().equals("DeploymentStarted")) {
+      String state = stateOfDeployment.getOrDefault(event.path("id").asText(), "succeeded");
+      String what =
+          state.equals("succeeded") ? "deployment" : "deployment (" + state.replace('_', ' ') + ")";
       line(event.path("id").asText(), event, "stack " + event.at("/data/spec/stack").asText())
-          .put("change", event.at("/told/what").asText().replaceFirst("^started", "deployment"));
+          .put("change", event.at("/told/what").asText().replaceFirst("^started", what));
     }
     if (event.path("cause").asText().matches("\\S+ skep deploy( rollback)?")) {
       return; // Its deployment has a line.
@@ -43,7 +65,9 @@ final class UndoList {
     String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
     String subject = event.at("/told/subject").asText();
     String what = event.at("/told/what").asText();
-    if (what.startsWith("updated: no change") || what.equals("joined")) {
+    if (what.startsWith("updated: no change")
+        || what.equals("joined")
+        || event.path("event").asText().equals("SwarmInitialized")) {
       return;
     }
     JsonNode command = commandOfRequest.get(request);
