@@ -278,9 +278,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     return condition != null
         ? this
         : setCondition(
-            unavailable(
-                "The Docker Engine cannot be reached (%s). Run \"systemctl start docker\" on the node."
-                    .formatted(Objects.requireNonNullElse(failure.getMessage(), "no answer"))),
+            unavailable(unreachable(failure) + ". Run \"systemctl start docker\" on the node."),
             Duration.ZERO);
   }
 
@@ -290,6 +288,13 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
             "The Docker Engine takes connections, but does not answer. Run \"systemctl restart"
                 + " docker\" on the node."),
         HANGS_AFTER);
+  }
+
+  private static String unreachable(Throwable failure) {
+    String why = Objects.requireNonNullElse(failure.getMessage(), "no answer");
+    return why.endsWith("No such file or directory") || why.endsWith("Connection refused")
+        ? "The Docker Engine is not running"
+        : "The Docker Engine cannot be reached (" + why + ")";
   }
 
   private static NodeCondition unavailable(String message) {
