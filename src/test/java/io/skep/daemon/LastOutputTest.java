@@ -63,9 +63,10 @@ final class LastOutputTest {
     worker.close();
     manager.skep("api", "DELETE", "/nodes/" + node + "?force=true").orThrow();
     assertThat(manager.skep("why", first).orThrow())
-        .contains("Last output of web.1." + first, "    | password=hunter2\n")
+        .contains("Last output of web.1." + first.substring(0, 7), "    | password=hunter2\n")
         .doesNotContain("luck");
-    assertThat(manager.skep("why", "web").orThrow()).contains("Last output of web.1." + second);
+    assertThat(manager.skep("why", "web").orThrow())
+        .contains("Last output of web.1." + second.substring(0, 7));
     assertThat(manager.skep("output", first).orThrow()).contains("hunter2").doesNotContain("luck");
     assertThat(manager.skep("output", "web.1").orThrow()).containsSubsequence("hunter2", "luck");
     assertThat(manager.skep("output", "web.1 (" + first.substring(0, 7) + ")").orThrow())

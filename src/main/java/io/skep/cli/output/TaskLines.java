@@ -17,7 +17,7 @@ public final class TaskLines {
         "%sLast output of %s on %s (%s%s)%s"
             .formatted(
                 indent,
-                task.path("name").asText(),
+                name(task),
                 task.path("hostname").asText(),
                 Moment.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
                 task.path("error").asText().isEmpty() ? "" : ", " + task.path("error").asText(),
@@ -34,6 +34,13 @@ public final class TaskLines {
       check.stream().limit(most).forEach(line -> quote(out, indent, line));
     }
     return lines.size() <= most && check.size() <= most;
+  }
+
+  /** Returns a name such as {@code web.1.x3k9v0q}, with the hostname in place of a node's ID. */
+  private static String name(JsonNode task) {
+    String name = task.path("name").asText().replaceFirst("(\\.\\w{7})\\w{18}$", "$1");
+    return name.replace(
+        "." + task.path("node").asText() + ".", "." + task.path("hostname").asText() + ".");
   }
 
   private static void quote(PrintWriter out, String indent, String text) {
