@@ -19,6 +19,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.swarm.DispatcherConfig;
 import io.skep.protocol.Frame;
 import io.skep.state.LoggedEvent;
@@ -44,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeMonitor {
 
   private static final String HELD = "went down ";
-  private static final String KEPT = "its tasks run on until it is back";
 
   private final Commands commands;
   private final InstantSource clock;
@@ -207,7 +207,15 @@ final class NodeMonitor {
   void stopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
       failureDetector.stopping(node, nanos.getAsLong());
-      String message = "its daemon was stopped; " + KEPT;
+      boolean isPromoted =
+          view.node(node)
+              .map(Versioned::value)
+              .filter(it -> NodeRole.MANAGER.is(it.spec().role()) && it.managerStatus() == null)
+              .isPresent();
+      String message =
+          isPromoted
+              ? "it is becoming a manager; its tasks run on"
+              : "its daemon was stopped; " + NodeStatus.KEPT;
       status(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
     }
   }
@@ -231,7 +239,7 @@ final class NodeMonitor {
   /** Handles a node that has left the swarm and runs no tasks any more. */
   void left(NodeId node) {
     forget(node);
-    status(node, Principal.node(node), "leave", NodeState.DOWN, "node left the swarm");
+    status(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT);
   }
 
   /** Checks which nodes are silent, away or down. */
@@ -250,7 +258,9 @@ final class NodeMonitor {
             Principal.system("dispatcher"),
             "silence",
             down ? NodeState.DOWN : NodeState.UNKNOWN,
-            fall.step() == FailureDetector.Step.AWAY ? fall.why() + "; " + KEPT : fall.why());
+            fall.step() == FailureDetector.Step.AWAY
+                ? fall.why() + "; " + NodeStatus.KEPT
+                : fall.why());
       }
     }
   }

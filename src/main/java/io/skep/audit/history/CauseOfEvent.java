@@ -233,20 +233,32 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns what made a node what it is: the last change of its status, that of its conditions if
-   * it has any, and that of its availability if it takes no new tasks.
+   * Returns what made a node what it is: the last change of its status or role, that of its
+   * conditions if it has any, and that of its availability if it takes no new tasks.
    */
   List<LoggedEvent> ofNode(NodeId id, Node node) {
     String persistenceId = EntityKind.NODE.persistenceId(id.value());
     List<LoggedEvent> decisive = new ArrayList<>();
+    LoggedEvent presence = null;
     LoggedEvent availability = null;
     LoggedEvent conditions = null;
     String before = null;
+    String role = null;
+    LoggedEvent newRole = null;
     for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
       LoggedEvent event = events.next();
+      if (event.recorded().event() instanceof NodeJoined joined) {
+        role = joined.spec().role();
+      }
+      if (event.recorded().event() instanceof NodeUpdated updated
+          && !Objects.equals(updated.spec().role(), role)) {
+        newRole = role != null && node.isReady() ? event : null;
+        role = updated.spec().role();
+      }
+      // A node reconnects for its new role, which is no outage.
       if (isPresence(event)) {
-        decisive.clear();
-        decisive.add(event);
+        presence = event;
+        newRole = newRole != null && isSoon(newRole, event) && !isDown(event) ? newRole : null;
       }
       if (event.recorded().event() instanceof NodeConditionsChanged) {
         conditions = event;
@@ -257,6 +269,7 @@ final class CauseOfEvent {
         availability = event;
       }
     }
+    Optional.ofNullable(newRole == null ? presence : newRole).ifPresent(decisive::add);
     if (!node.conditions().isEmpty() && conditions != null) {
       decisive.add(conditions);
     }

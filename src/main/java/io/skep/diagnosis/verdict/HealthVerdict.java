@@ -1,10 +1,9 @@
 package io.skep.diagnosis.verdict;
 
-import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeStatus;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;
-import io.skep.model.spec.node.Reachability;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Locale;
@@ -65,7 +64,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
   /** Returns the verdict of a node on which so many tasks have not ended. */
   public static HealthVerdict ofNode(Node node, long tasks) {
     String message = node.statusMessage().orElse("");
-    ManagerStatus manages = node.managerStatus();
+
     if (node.isDown()) {
       return new HealthVerdict(
           node.isDrained() ? State.DEGRADED : State.FAILING,
@@ -74,7 +73,12 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     }
     if (!node.isReady()) {
       return new HealthVerdict(
-          node.isSilent() || !node.conditions().isEmpty() ? State.DEGRADED : State.CHANGING,
+          node.isSilent()
+                  || message.endsWith(NodeStatus.KEPT)
+                  || node.isUnreachableManager()
+                  || !node.conditions().isEmpty()
+              ? State.DEGRADED
+              : State.CHANGING,
           "unknown",
           message.isEmpty() ? "it has not reported yet" : message);
     }
@@ -85,7 +89,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
           "condition",
           message);
     }
-    if (manages != null && Reachability.UNREACHABLE.is(manages.reachability())) {
+    if (node.isUnreachableManager()) {
       return new HealthVerdict(State.DEGRADED, "unreachable", "the other managers do not reach it");
     }
     if (node.isActive()) {

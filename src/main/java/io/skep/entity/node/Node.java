@@ -7,6 +7,7 @@ import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.spec.node.Reachability;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -74,6 +75,11 @@ public record Node(
   /** Whether other nodes may fail to reach its tasks: it is silent, or has lost its address. */
   public boolean isOutOfReach() {
     return isSilent() || condition(NodeCondition.Type.ADDRESS_CHANGED).isPresent();
+  }
+
+  /** Whether it is a manager that the leader does not reach. */
+  public boolean isUnreachableManager() {
+    return managerStatus != null && Reachability.UNREACHABLE.is(managerStatus.reachability());
   }
 
   /** Whether the node is down. */

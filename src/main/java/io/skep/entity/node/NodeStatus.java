@@ -20,6 +20,12 @@ public record NodeStatus(
   /** The message of a node in state unknown whose host may have failed. */
   public static final String SILENT = "it does not answer; its tasks are kept until it is down";
 
+  /** How the message of a node in state unknown ends if only its daemon is gone. */
+  public static final String KEPT = "its tasks run on until it is back";
+
+  /** The message of a node that is down because it has left. */
+  public static final String LEFT = "node left the swarm";
+
   /** Creates a status. */
   public NodeStatus(NodeState state, @Nullable String message, @Nullable String address) {
     this(state.toString(), message, address);
