@@ -61,7 +61,7 @@ final class CanaryOutcome {
   }
 
   private static Optional<Failure> of(CanaryProgress.Canary canary, String what) {
-    String error = canary.task().status().err();
+    String error = canary.task().status().explainedError();
     return Optional.of(
         new Failure(
             "task " + canary.id() + " " + what + (error == null ? "" : ": " + error),

@@ -1,6 +1,7 @@
 package io.skep.state;
 
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -11,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The tasks that the view has of a slot, the oldest first; at least one. */
 public record SlotHistory(Slot slot, List<Entry> tasks) {
@@ -47,6 +50,13 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
         .filter(each -> each.task().isWanted())
         .findFirst()
         .orElse(tasks.getLast());
+  }
+
+  /** The node of the newest task that has one. */
+  public Optional<NodeId> lastNode() {
+    return tasks.reversed().stream()
+        .flatMap(each -> Stream.ofNullable(each.task().nodeId()))
+        .findFirst();
   }
 
   /**

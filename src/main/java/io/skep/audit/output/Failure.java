@@ -48,7 +48,7 @@ public record Failure(
         || !LastOutputLabel.allows(task.serviceLabels())) {
       return Optional.empty();
     }
-    String error = Objects.requireNonNullElse(task.status().err(), "");
+    String error = Objects.requireNonNullElse(task.status().explainedError(), "");
     int length = Math.min(error.codePointCount(0, error.length()), LONGEST_ERROR);
     return Optional.of(
         new Failure(

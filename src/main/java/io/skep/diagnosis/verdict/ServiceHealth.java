@@ -1,8 +1,10 @@
 package io.skep.diagnosis.verdict;
 
 import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
 import io.skep.state.SwarmView;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The verdict of a service, with its numbers. This is the one rule behind the command line, the
@@ -17,5 +19,11 @@ public record ServiceHealth(
   /** Judges a service, which the view must have. */
   public static ServiceHealth of(SwarmView view, ServiceId id, Instant now) {
     return new ServiceJudge(view, id, now).judge();
+  }
+
+  /** Returns the fault of a slot; empty if it has none, or if this is not its present task. */
+  public static Optional<HealthVerdict> faultOfSlot(
+      SwarmView view, ServiceId id, TaskId task, Instant now) {
+    return new ServiceJudge(view, id, now).faultOfSlot(task);
   }
 }

@@ -8,6 +8,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceMode;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Makes the verdict of a service from those of its slots, and from its update. */
@@ -91,6 +93,14 @@ final class ServiceJudge {
                                 : ofService(slots, judged, running, desired),
                             judged));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
+  }
+
+  Optional<HealthVerdict> faultOfSlot(TaskId current) {
+    SlotVerdicts verdicts = new SlotVerdicts(view, service, time);
+    return SlotHistory.of(view, id, this::isJudged).stream()
+        .filter(slot -> slot.current().id().equals(current) && (!global || counts(slot)))
+        .findFirst()
+        .flatMap(slot -> fault(List.of(verdicts.judge(slot)), 1));
   }
 
   /** Canaries would hide the faults of the old tasks; the update's message speaks for them. */
@@ -237,21 +247,23 @@ final class ServiceJudge {
             && slots.stream()
                 .noneMatch(slot -> SpecDrift.isOn(view, service, slot.current().task()));
     if (update != null && !service.hasSettled() && !isDone) {
-      String words = Objects.requireNonNullElse(update.message(), "update") + "; " + tasks;
+      String message = Objects.requireNonNullElse(update.message(), "update");
       return service.hasPaused()
-          ? new HealthVerdict(State.DEGRADED, "update-paused", words)
+          ? ofFailedUpdate("update-paused", update, message, tasks)
           : hasFallenBack(update)
-              ? new HealthVerdict(State.DEGRADED, "rolled-back", words)
+              ? ofFailedUpdate("rolled-back", update, message, tasks)
               : new HealthVerdict(
-                  State.CHANGING, service.awaitsPromotion() ? "canaries" : "updating", words);
+                  State.CHANGING,
+                  service.awaitsPromotion() ? "canaries" : "updating",
+                  message + "; " + tasks);
     }
     Instant completed = update == null ? null : update.completedAt();
     if (update != null
         && completed != null
         && hasFallenBack(update)
         && !time.hasPassed(completed.plus(ROLLBACK_NOTICE))) {
-      return new HealthVerdict(
-          State.DEGRADED, "rolled-back", "an update has failed and was rolled back; " + tasks);
+      return ofFailedUpdate(
+          "rolled-back", update, "an update has failed and was rolled back", tasks);
     }
     if (judged.size() < desired
         && !global
@@ -272,6 +284,32 @@ final class ServiceJudge {
     return first.phase() == Phase.RUNNING
         ? new HealthVerdict(State.HEALTHY, "running", tasks)
         : new HealthVerdict(State.IDLE, first.phase().code(), first.reason().get(), first.task());
+  }
+
+  /** Docker's message names only the ID of the task that has failed, or not even that. */
+  private HealthVerdict ofFailedUpdate(
+      String code, UpdateStatus update, String message, String tasks) {
+    Instant start = Objects.requireNonNullElse(update.startedAt(), Instant.MAX);
+    Function<TaskId, Task> task = each -> view.task(each).orElseThrow().value();
+    Optional<TaskId> failed =
+        view.tasksOf(id).stream()
+            .filter(each -> task.apply(each).hasFailed(service.spec()))
+            .filter(
+                each ->
+                    message.contains(each.value())
+                        || (hasFallenBack(update)
+                            && !task.apply(each).createdAt().isBefore(start)
+                            && !task.apply(each).spec().equals(service.spec().taskTemplate())))
+            .min(Comparator.comparingLong(each -> view.task(each).orElseThrow().createdIndex()));
+    String cause =
+        failed
+            .map(task)
+            .map(SlotVerdicts::ending)
+            .filter(why -> !message.contains(why))
+            .map(why -> ": " + why)
+            .orElse("");
+    return new HealthVerdict(
+        State.DEGRADED, code, message + cause + "; " + tasks, failed.orElse(null));
   }
 
   /** A rollback that a user asked for keeps the spec that it left as the previous one. */

@@ -6,7 +6,9 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.Placement;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Restarts;
 import io.skep.orchestrator.VolumeWait;
 import io.skep.state.RestartBackoff;
@@ -98,7 +100,7 @@ final class SlotVerdicts {
                       + ending(task));
     }
     if (task.lacksNode()) {
-      return of(slot, Phase.UNPLACEABLE, current, () -> "has no node: " + unplaceable(task));
+      return of(slot, Phase.UNPLACEABLE, current, () -> unplaceable(slot));
     }
     return FailureSeries.of(view, service, slot)
         .filter(series -> !series.isOver(task, time))
@@ -193,12 +195,14 @@ final class SlotVerdicts {
     NodeId node = slot.slot().node();
     return node == null
         ? service.name() + "." + slot.slot().number()
-        : service.name()
-            + " on "
-            + view.node(node)
-                .map(entry -> entry.value().description())
-                .map(NodeDescription::hostname)
-                .orElse(node.value());
+        : service.name() + " on " + hostname(node);
+  }
+
+  private String hostname(NodeId node) {
+    return view.node(node)
+        .map(entry -> entry.value().description())
+        .map(NodeDescription::hostname)
+        .orElse(node.value());
   }
 
   private boolean runs(Task task) {
@@ -209,15 +213,39 @@ final class SlotVerdicts {
     return Optional.ofNullable(task.nodeId()).flatMap(view::node).map(Versioned::value);
   }
 
-  private String unplaceable(Task task) {
-    return ConstraintMatches.of(view, task.spec())
-        .unmet()
-        .orElse(String.valueOf(task.status().err()));
+  private String unplaceable(SlotHistory slot) {
+    Task task = slot.current().task();
+    String error = String.valueOf(task.status().err());
+    return task.status().isWaiting()
+        ? "is " + error
+        : "has no node: "
+            + lostNode(slot).orElse("")
+            + ConstraintMatches.of(view, task.spec()).unmet().orElse(error);
+  }
+
+  /** Names the slot's last node if that would suit it, but takes no tasks. */
+  private Optional<String> lostNode(SlotHistory slot) {
+    Placement placement = slot.current().task().spec().placement();
+    return slot.lastNode()
+        .flatMap(
+            id ->
+                view.node(id)
+                    .map(Versioned::value)
+                    .filter(node -> Eligibility.meets(id, node, placement))
+                    .filter(node -> !node.isReady() || !node.isActive())
+                    .map(
+                        node ->
+                            node.isDown()
+                                ? "is down"
+                                : !node.isReady()
+                                    ? "does not answer"
+                                    : node.isDrained() ? "is drained" : "is paused")
+                    .map(state -> hostname(id) + " " + state + ", and "));
   }
 
   /** Says how a task has ended. */
   static String ending(Task task) {
-    String error = task.status().err();
+    String error = task.status().explainedError();
     if (error != null && !error.isEmpty()) {
       return error;
     }

@@ -115,6 +115,27 @@ public record TaskStatus(
     return err != null && err.startsWith(AWAITS_DISK);
   }
 
+  /** Returns its error, with the cause where Docker's text has only an exit code; null if none. */
+  public @Nullable String explainedError() {
+    if (err == null) {
+      return null;
+    }
+    if (err.endsWith(UNHEALTHY)) {
+      return "unhealthy container: its health check failed";
+    }
+    if (ending == null) {
+      return err;
+    }
+    return switch (ending.kind()) {
+      case OUT_OF_MEMORY ->
+          ending.memoryLimit() == null
+              ? "out of memory on its node, with no limit of its own"
+              : "out of memory at its limit of " + (ending.memoryLimit() >> 20) + " MiB";
+      case KILLED -> "its container was killed: " + err;
+      case STOPPED, REMOVED, ENGINE_STOPPED, UNHEALTHY, UNKNOWN -> err;
+    };
+  }
+
   /** Whether it names a container. */
   public boolean namesContainer() {
     String id = containerStatus == null ? null : containerStatus.containerId();

@@ -100,7 +100,10 @@ final class ServiceWatch {
             : change.rolledBack();
     if (why != null) {
       boolean hasError =
-          lastFailure().map(each -> each.value().status().err()).filter(why::contains).isPresent();
+          lastFailure()
+              .map(each -> each.value().status().explainedError())
+              .filter(why::contains)
+              .isPresent();
       return Optional.of(is(State.FAILED, hasError ? why : why + lastError()));
     }
     return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
@@ -359,7 +362,7 @@ final class ServiceWatch {
 
   private String lastError() {
     return lastFailure()
-        .map(each -> each.value().status().err())
+        .map(each -> each.value().status().explainedError())
         .map(error -> " (" + error + ")")
         .orElse("");
   }
