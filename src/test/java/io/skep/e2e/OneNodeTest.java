@@ -173,7 +173,7 @@ final class OneNodeTest {
         .untilAsserted(
             () ->
                 assertThat(daemon.skep("log", "--commands", "--object", "orders").orThrow())
-                    .contains("created: image alpine, volume orders", "removed: on node1"));
+                    .contains("created: image alpine, volume orders", "removed on node1"));
     assertThat(daemon.skep("log", "--commands", "--service", "ended").orThrow())
         .contains("removed: force, on node1", "kill");
   }

@@ -165,7 +165,7 @@ final class TimelineWitness {
       says(
           line,
           is.state() == TaskState.ASSIGNED
-              ? "placed: on " + name(after, is.nodeId())
+              ? "placed on " + name(after, is.nodeId())
               : was.state() + " -> " + is.state());
     }
     return was.state() != is.state()

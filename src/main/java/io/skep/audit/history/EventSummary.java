@@ -202,9 +202,7 @@ public record EventSummary(
       return by + " was refused a change of " + subject.strip() + ": " + detail;
     }
     String name = subject.startsWith(SERVICE) ? subject.substring(SERVICE.length()) : subject;
-    return deed.isEmpty()
-        ? subject + "  " + detail
-        : by + " " + deed + " " + name + (detail.isEmpty() ? "" : ": " + detail);
+    return deed.isEmpty() ? subject + "  " + detail : by + " " + deed + " " + name + afterDeed();
   }
 
   /**
@@ -212,7 +210,11 @@ public record EventSummary(
    * columns.
    */
   public String what() {
-    return deed + (deed.isEmpty() || detail.isEmpty() ? "" : ": ") + detail;
+    return deed.isEmpty() ? detail : deed + afterDeed();
+  }
+
+  private String afterDeed() {
+    return detail.isEmpty() ? "" : (detail.startsWith("on ") ? " " : ": ") + detail;
   }
 
   /**
@@ -418,8 +420,9 @@ public record EventSummary(
 
   /** Returns what went wrong; empty if nothing did. */
   static String reason(TaskStatus status) {
-    return status.err() != null
-        ? status.err()
+    String error = status.explainedError();
+    return error != null
+        ? error
         : switch (TaskOutcome.of(status)) {
           case INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> "interrupted";
           case NOT_ENDED, COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> "";

@@ -31,6 +31,13 @@ final class RequestSummary {
           "could not keep the records of %s requests from %s on, as too many were waiting"
               .formatted(times, seconds(it.at())));
     }
+    if (hasJoinedSince(names, it)) {
+      return new EventSummary(
+          by,
+          "swarm",
+          "asked to join",
+          "on " + node + ", which joined after the request had ended");
+    }
     List<String> parts = new ArrayList<>(it.details());
     parts.add("on " + node);
     if (times != null) {
@@ -65,6 +72,17 @@ final class RequestSummary {
     return new EventSummary(by, it.container(), it.action(), (command + more).strip());
   }
 
+  /** A slow join answers with 503 and goes on. A node that is in a swarm refuses with 503 too. */
+  private static boolean hasJoinedSince(DisplayNames names, RequestServed it) {
+    return it.action().equals("join")
+        && it.status() == 503
+        && names
+            .view()
+            .node(new NodeId(it.node()))
+            .filter(node -> node.value().createdAt().isAfter(it.at()))
+            .isPresent();
+  }
+
   private static String task(RequestServed it) {
     return it.name().replace("." + it.task(), "") + " (" + DisplayNames.brief(it.task()) + ")";
   }
@@ -95,7 +113,7 @@ final class RequestSummary {
           case "leave" -> "left";
           case "read", "exec" -> verb;
           case "send" -> "sent";
-          case "take" -> "took";
+          case "take" -> "created";
           case "copy" -> "copied";
           default -> verb + (verb.endsWith("e") ? "d" : "ed");
         };
