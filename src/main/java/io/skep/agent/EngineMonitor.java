@@ -274,8 +274,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
       return setCondition(null, Duration.ZERO);
     }
     checkSoon();
-    // The first message stays: a hung engine ends in a timeout, which says less.
-    return condition != null
+    // Only a stop replaces the first message: a hung engine ends in a timeout, which says less.
+    return condition != null && !EngineException.NOT_RUNNING.equals(failure.getMessage())
         ? this
         : setCondition(
             unavailable(unreachable(failure) + ". Run \"systemctl start docker\" on the node."),
@@ -292,7 +292,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
 
   private static String unreachable(Throwable failure) {
     String why = Objects.requireNonNullElse(failure.getMessage(), "no answer");
-    return why.endsWith("No such file or directory") || why.endsWith("Connection refused")
+    return why.equals(EngineException.NOT_RUNNING)
         ? "The Docker Engine is not running"
         : "The Docker Engine cannot be reached (" + why + ")";
   }

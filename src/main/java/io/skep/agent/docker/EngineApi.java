@@ -176,7 +176,10 @@ final class EngineApi implements Closeable {
   EngineException broken(Throwable why) {
     version = null;
     String words = Objects.requireNonNullElse(why.getMessage(), "the connection was closed");
-    return EngineException.unavailable("engine: " + words, why);
+    boolean isStopped =
+        words.endsWith("No such file or directory") || words.endsWith("Connection refused");
+    return EngineException.unavailable(
+        isStopped ? EngineException.NOT_RUNNING : "engine: " + words, why);
   }
 
   private static String message(Response response) {

@@ -4,6 +4,9 @@ package io.skep.agent.engine;
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** The message if nothing listens at the address of the engine. */
+  public static final String NOT_RUNNING = "the Docker Engine is not running";
+
   private final Kind kind;
 
   private EngineException(Kind kind, String message, Throwable cause) {
