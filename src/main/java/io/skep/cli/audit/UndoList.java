@@ -67,7 +67,7 @@ final class UndoList {
     String what = event.at("/told/what").asText();
     if (what.startsWith("updated: no change")
         || what.equals("joined")
-        || event.path("event").asText().equals("SwarmInitialized")) {
+        || event.path("cause").asText().endsWith("/swarm/init")) {
       return;
     }
     JsonNode command = commandOfRequest.get(request);
