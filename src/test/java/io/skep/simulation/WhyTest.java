@@ -158,8 +158,7 @@ final class WhyTest {
     assertThat(why("task", "web.1"))
         .hasSize(4)
         .endsWith("it replaced #, running on " + name, updated, CREATED);
-    assertThat(why("node", name))
-        .containsExactly("node " + name + ": ready, drain", updated, "root joined node " + name);
+    assertThat(why("node", name)).containsExactly("node " + name + ": ready, drain", updated);
   }
 
   @Test

@@ -269,12 +269,16 @@ final class CauseOfEvent {
         availability = event;
       }
     }
-    Optional.ofNullable(newRole == null ? presence : newRole).ifPresent(decisive::add);
+
     if (!node.conditions().isEmpty() && conditions != null) {
       decisive.add(conditions);
     }
     if (!node.isActive() && availability != null) {
       decisive.add(availability);
+    }
+    // An outage that is over is not why the node is sick or drained.
+    if (decisive.isEmpty() || !node.isReady()) {
+      Optional.ofNullable(newRole == null ? presence : newRole).ifPresent(decisive::add);
     }
     return decisive;
   }
