@@ -5,6 +5,7 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.ApiRequest;
+import io.skep.diagnosis.health.Troubles;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.model.Principal;
@@ -45,6 +46,12 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
                         own.allow(
                             new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()))))
         .orElse(List.of());
+  }
+
+  Optional<String> quorumWarning(ApiRequest request) {
+    return view.get()
+        .filter(_ -> rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.NODE)))
+        .flatMap(Troubles::ofQuorum);
   }
 
   boolean seesAllServices(ApiRequest request) {

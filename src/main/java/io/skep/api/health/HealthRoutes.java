@@ -6,6 +6,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.openapi.OpenApi;
+import io.skep.diagnosis.health.HostRemedies;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.leader.DutyStatus;
 import java.util.Collection;
@@ -59,6 +60,7 @@ public final class HealthRoutes {
   private CompletionStage<ApiResponse> health(ApiRequest request) {
     return health
         .parts()
+        .thenApply(HostRemedies::causesFirst)
         .thenApply(
             parts -> {
               parts.replaceAll((part, words) -> sight.shown(request, part, words));
@@ -68,6 +70,11 @@ public final class HealthRoutes {
               json.put("status", wrong.isEmpty() ? Health.OK : "degraded");
               if (!wrong.isEmpty()) {
                 json.put("message", String.join("\n", wrong));
+                parts.entrySet().stream()
+                    .filter(part -> !part.getValue().equals(Health.OK))
+                    .map(part -> HostRemedies.ofComponent(part.getKey(), part.getValue()))
+                    .limit(1)
+                    .forEach(json.putArray("next")::add);
               }
               ObjectNode each = json.putObject("parts");
               parts.forEach(each::put);
@@ -76,6 +83,11 @@ public final class HealthRoutes {
               duties
                   .get()
                   .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));
+              // Without a leader, nobody keeps that count.
+              sight
+                  .quorumWarning(request)
+                  .filter(_ -> Health.OK.equals(parts.get("leader")))
+                  .ifPresent(warning -> json.withArrayProperty("warnings").add(warning));
               addVerdicts(json, "nodes", sight.troubledNodes(request));
               addVerdicts(json, "services", sight.troubled(request).entrySet());
               return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);

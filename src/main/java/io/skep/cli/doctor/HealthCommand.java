@@ -3,6 +3,7 @@ package io.skep.cli.doctor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
     name = "health",
     description = {
       "Check the components that this node needs, and show how to fix unhealthy ones.",
-      "On the leader, it also lists the duties of the leader.",
+      "The worst fault comes first, and the command to run next comes last.",
       "On a manager, it also lists the nodes and services that are failing or degraded, and the problems of cluster volumes.",
       "The exit code is 1 if a component is unhealthy. With SERVICE or --services, it shows only services, and the exit code is 1 if one is failing or degraded."
     })
@@ -36,12 +37,18 @@ public final class HealthCommand implements Callable<Integer> {
   @Option(names = "--services", description = "judge all services")
   boolean allServices;
 
+  @Option(
+      names = "--all",
+      description = "also list the components and the leader's duties that are healthy")
+  boolean all;
+
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       if (allServices || !services.isEmpty()) {
         ServiceVerdicts verdicts = ServiceVerdicts.of(apiClient, services);
-        apiClientOptions.print(spec, verdicts.services(), verdicts::print);
+        apiClientOptions.print(
+            spec, verdicts.services(), out -> verdicts.print(out, apiClient, services.size() == 1));
         return verdicts.haveTrouble() ? 1 : 0;
       }
       JsonNode health = apiClient.get("/skep/v1/health", "parts");
@@ -49,35 +56,12 @@ public final class HealthCommand implements Callable<Integer> {
       if (apiClientOptions.json) {
         out.println(health.toPrettyString());
       } else {
-        health
-            .path("parts")
-            .properties()
-            .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
-        health.path("duties").forEach(duty -> out.printf("%-12s %s%n", "duty", line(duty)));
-        health.path("nodes").forEach(each -> out.printf("%-12s %s%n", "node", verdict(each)));
-        health.path("services").forEach(each -> out.printf("%-12s %s%n", "service", verdict(each)));
-        health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
+        new HealthLines(out, apiClient).print(health, all);
       }
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;
+    } catch (CommandFailed e) {
+      throw NoLeader.advised(e);
     }
-  }
-
-  private static String verdict(JsonNode judged) {
-    return "%s is %s: %s"
-        .formatted(
-            judged.path("name").asText(),
-            judged.at("/health/state").asText(),
-            judged.at("/health/reason").asText().replace('\n', ' '));
-  }
-
-  private static String line(JsonNode duty) {
-    long failures = duty.path("failures").asLong();
-    return "%-14s %s%s%s"
-        .formatted(
-            duty.path("name").asText(),
-            duty.path("state").asText(),
-            failures == 0 ? "" : ", restarts: " + failures,
-            duty.has("detail") ? " (" + duty.path("detail").asText() + ")" : "");
   }
 }

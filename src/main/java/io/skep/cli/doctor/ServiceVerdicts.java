@@ -48,7 +48,18 @@ record ServiceVerdicts(ArrayNode services) {
             each -> Set.of("failing", "degraded").contains(each.at("/health/state").asText()));
   }
 
-  void print(PrintWriter out) {
+  void print(PrintWriter out, ApiClient api, boolean asSentence) {
+    if (asSentence) {
+      out.println(HealthLines.verdict(services.get(0)));
+    } else {
+      printTable(out);
+    }
+    if (haveTrouble()) {
+      new HealthLines(out, api).remedy("service", services.get(0));
+    }
+  }
+
+  private void printTable(PrintWriter out) {
     Table table = new Table("SERVICE", "HEALTH", "REASON");
     services.forEach(
         each ->

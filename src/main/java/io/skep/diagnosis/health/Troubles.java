@@ -1,9 +1,11 @@
 package io.skep.diagnosis.health;
 
+import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,9 @@ public final class Troubles {
 
   private static final int NAMED = 5;
 
+  static final String CHECK_MAJORITY =
+      "Check that a majority of the managers runs, and that their disks respond.";
+
   private Troubles() {}
 
   /** Reports writes that neither succeed nor fail, from how long the oldest one has waited. */
@@ -26,7 +31,8 @@ public final class Troubles {
         : Optional.of(
             "This manager cannot write the swarm's events: a write has been waiting for "
                 + longestWait.toSeconds()
-                + " s. Check that a majority of the managers runs, and that their disks respond.");
+                + " s. "
+                + CHECK_MAJORITY);
   }
 
   /** Reports services that lack tasks because they are stored above a limit. */
@@ -51,5 +57,21 @@ public final class Troubles {
     return held.isEmpty()
         ? Optional.empty()
         : Optional.of(held.stream().sorted().limit(NAMED).collect(Collectors.joining(" ")));
+  }
+
+  /** Reports managers that do not answer, with how many more may fail. */
+  public static Optional<String> ofQuorum(SwarmView view) {
+    List<Node> managers =
+        view.nodes().values().stream()
+            .map(Versioned::value)
+            .filter(node -> node.managerStatus() != null)
+            .toList();
+    long left = managers.stream().filter(node -> !node.isUnreachableManager()).count();
+    int quorum = managers.size() / 2 + 1;
+    return left == managers.size()
+        ? Optional.empty()
+        : Optional.of(
+            "Only %s of %s managers are reachable, and the swarm needs %s."
+                .formatted(left, managers.size(), quorum));
   }
 }

@@ -63,7 +63,9 @@ final class OverviewTest {
       assertThat(follower.skep("health", "--services").out().lines().skip(1))
           .satisfiesExactly(
               web -> assertThat(web).contains("web", "failing", "constraint node.labels.gpu==yes"),
-              db -> assertThat(db).contains("db", "2 of 2 tasks run"));
+              db -> assertThat(db).contains("db", "2 of 2 tasks run"),
+              next -> assertThat(next).startsWith("Next: skep explain"),
+              next -> assertThat(next).startsWith("Next: docker node update --label-add gpu=yes"));
       assertThat(follower.skep("explain", "web").out())
           .contains("not satisfied: node.labels.gpu==yes");
       assertThat(follower.skep("health").out()).contains("web is failing");

@@ -1,0 +1,68 @@
+package io.skep.diagnosis.health;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Picks the command to run next for a fault of a host. */
+public final class HostRemedies {
+  /**
+   * A message may come from another node, or name a last resort, so only these are taken from it.
+   */
+  private static final List<String> ON_THE_HOST =
+      List.of(
+          "systemctl start docker",
+          "systemctl restart docker",
+          "docker system df",
+          "du --inodes -x",
+          "dmesg",
+          "docker swarm unlock",
+          "skep move --manager ADDRESS");
+
+  private static final List<String> ON_A_MANAGER =
+      List.of(
+          "skep net check",
+          "docker swarm join-token worker",
+          "docker swarm join-token manager",
+          "docker node ls");
+
+  private HostRemedies() {}
+
+  /** Returns the command for the message of a condition, with where to run it. */
+  public static String of(String message, String host) {
+    Predicate<String> isNamed = command -> message.contains('"' + command + '"');
+    return Stream.concat(
+            ON_THE_HOST.stream().filter(isNamed).map(command -> command + "  # on " + host),
+            ON_A_MANAGER.stream().filter(isNamed).map(command -> command + "  # on a manager"))
+        .findFirst()
+        .orElse("skep doctor  # on " + host);
+  }
+
+  /**
+   * Returns the components with a journal that only waits for its quorum after the cause of that.
+   */
+  public static Map<String, String> causesFirst(Map<String, String> components) {
+    SequencedMap<String, String> ordered = new LinkedHashMap<>(components);
+    String journal = components.getOrDefault("journal", "");
+    if (journal.endsWith(Troubles.CHECK_MAJORITY)) {
+      ordered.putLast("journal", journal);
+    }
+    return ordered;
+  }
+
+  /** Returns the command for a component of this node that is not ok. */
+  public static String ofComponent(String name, String message) {
+    return switch (name) {
+      case "engine" ->
+          message.contains("restart it")
+              ? "systemctl restart docker  # on this node"
+              : "systemctl start docker  # on this node";
+      case "leader" -> "systemctl start skep  # on each manager that is down";
+      case "duties" -> "journalctl -u skep  # on this node";
+      default -> of(message, "this node");
+    };
+  }
+}
