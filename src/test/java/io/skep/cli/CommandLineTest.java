@@ -103,7 +103,7 @@ final class CommandLineTest {
     Said said = run("why", "abc");
     assertThat(said.exit()).isEqualTo(1);
     assertThat(said.err())
-        .isEqualTo("skep: no task, service, node, volume or container is called abc\n");
+        .isEqualTo("skep: no task, service, stack, node, volume or container is called abc\n");
   }
 
   @Test
@@ -415,7 +415,27 @@ final class CommandLineTest {
             "{\"status\":\"degraded\",\"message\":\"Start it.\","
                 + "\"parts\":{\"api\":\"ok\",\"engine\":\"Start it.\"}}"));
     assertThat(run("health"))
-        .isEqualTo(new Said(1, "api          ok\nengine       Start it.\n", ""));
+        .isEqualTo(new Said(1, "engine       Start it.\nNext: skep doctor\n", ""));
+    assertThat(run("health", "--all").out()).contains("api          ok\n");
+  }
+
+  @Test
+  void healthBeginsWithTheFaultAndEndsWithItsRemedy() {
+    answers.put(
+        "/skep/v1/health",
+        new Answer(
+            200,
+            """
+            {"status":"ok","parts":{"managers":"ok"},"duties":[{"name":"a","state":"running"}],
+             "nodes":[{"name":"m3","health":{"state":"failing","reason":"it is down"}}]}
+            """));
+    assertThat(run("health").out()).endsWith("Next: docker node ls\n");
+    answers.put("/skep/v1/why/node/m3", new Answer(200, "{\"next\":[\"systemctl start skep\"]}"));
+    assertThat(run("health").out().lines())
+        .containsExactly(
+            "node         m3 is failing: it is down",
+            "ok           This node is healthy.",
+            "Next: systemctl start skep");
   }
 
   @Test

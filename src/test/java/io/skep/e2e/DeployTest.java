@@ -124,6 +124,8 @@ final class DeployTest {
       assertThat(failed.path("state").asText()).isEqualTo("rolled_back");
       assertThat(failed.at("/output/lines/0/text").asText()).isEqualTo("step 3");
       assertThat(inWeb()).startsWith("2", "2");
+      assertThat(daemon.skep("why", "shop").orThrow())
+          .containsSubsequence("ROLLED BACK  shop_migrate", "| step 3", "Next: skep deploy shop");
       assertThat(daemon.skep("why", "shop_migrate").orThrow())
           .contains("deployment taken back")
           .doesNotContain("skep rollback");

@@ -59,7 +59,7 @@ final class SickNodeCasesTest {
 
   private String why(String service) {
     return WaitReport.addTo(
-            new CauseReport("", "", "", List.of(), List.of()),
+            new CauseReport("", "", "", List.of()),
             swarm.view(),
             swarm.log().log().getFirst(),
             swarm.view().serviceNamed(service),

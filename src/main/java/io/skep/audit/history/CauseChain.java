@@ -70,7 +70,12 @@ public final class CauseChain {
 
   /** Returns the kinds of objects with names that a word stands for. */
   public static List<EntityKind> kinds(String word) {
-    String kind = word.equals("container") ? "task" : word;
+    String kind =
+        switch (word) {
+          case "container" -> "task";
+          case "stack" -> "deployment";
+          default -> word;
+        };
     return ObjectNames.KINDS.stream()
         .filter(each -> kind.equals("any") || each.toString().equals(kind))
         .toList();

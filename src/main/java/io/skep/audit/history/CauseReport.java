@@ -2,11 +2,9 @@ package io.skep.audit.history;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeState;
-import io.skep.entity.service.Service;
 import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
-import io.skep.entity.task.TaskOutcome;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
@@ -14,14 +12,7 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
-import io.skep.model.image.PullFailure;
-import io.skep.model.spec.Autoscaling;
-import io.skep.model.spec.ContainerStatus;
-import io.skep.model.spec.Schedule;
-import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.container.ImageName;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
@@ -37,24 +28,21 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Explains the state of an object to a user: the state, its causes, and useful next commands. Omits
- * events that are part of the normal course.
+ * Explains the state of an object to a user: the state and its causes. Omits events that are part
+ * of the normal course.
  *
  * @param subject the object
  * @param state its present state; may be empty
  * @param reason what is wrong; empty if nothing is
  * @param because the causes, the latest first
- * @param next commands that may help
  */
-public record CauseReport(
-    String subject, String state, String reason, List<Line> because, List<String> next) {
+public record CauseReport(String subject, String state, String reason, List<Line> because) {
   /** An event, as a line of text. */
   public record Line(Instant time, String text) {}
 
   /** Copies the lists. */
   public CauseReport {
     because = List.copyOf(because);
-    next = List.copyOf(next);
   }
 
   /**
@@ -71,7 +59,6 @@ public record CauseReport(
           last.kind() + " " + DisplayNames.brief(last.id()),
           now.isGone(last.persistenceId()) ? "removed" : "",
           "the retention has removed the content of its events",
-          List.of(),
           List.of());
     }
     if (last.recorded().event() instanceof TaskEvent) {
@@ -86,8 +73,7 @@ public record CauseReport(
                 new DisplayNames(withNode(then, id, before)),
                 id,
                 task.get(),
-                lines(now, chain, reason, before, masking),
-                lastGood(chain, before));
+                lines(now, chain, reason, before, masking));
         return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
       }
     }
@@ -96,8 +82,7 @@ public record CauseReport(
         eventSummary.subject(),
         state(now, last),
         reason(now, last),
-        lines(now, chain, "", before, masking),
-        List.of());
+        lines(now, chain, "", before, masking));
   }
 
   /** Returns a view that has the task's node, even if that has been removed since. */
@@ -111,41 +96,19 @@ public record CauseReport(
         : before.apply(task.createdIndex());
   }
 
-  /** Returns the revision before the last change of the tasks in the chain; 0 if there is none. */
-  private static long lastGood(List<LoggedEvent> chain, LongFunction<SwarmView> before) {
-    for (LoggedEvent event : chain) {
-      ServiceSpec spec = RepeatedSpecs.specOf(event.recorded().event()).orElse(null);
-      if (spec != null) {
-        Optional<Service> old =
-            before.apply(event.index()).service(new ServiceId(event.id())).map(Versioned::value);
-        if (old.filter(it -> RepeatedSpecs.sameTasks(it.spec(), spec)).isEmpty()) {
-          return old.map(Service::revision).orElse(0L);
-        }
-      }
-    }
-    return 0;
-  }
-
   private static CauseReport of(
-      SwarmView view,
-      DisplayNames displayNames,
-      TaskId id,
-      Task task,
-      List<Line> because,
-      long lastGood) {
+      SwarmView view, DisplayNames displayNames, TaskId id, Task task, List<Line> because) {
     NodeId node = task.nodeId();
     return new CauseReport(
         displayNames.task(id, task) + (node == null ? "" : " on " + displayNames.node(node)),
         task.state().toString(),
         reason(view, task),
-        because,
-        next(view, id, task, lastGood));
+        because);
   }
 
-  /** A task that is gone does not run, whatever its node last said, and no command helps it. */
+  /** A task that is gone does not run, whatever its node last said. */
   private CauseReport ofForgotten(Task task) {
-    return new CauseReport(
-        subject, task.state().isTerminal() ? state : "removed", reason, because, List.of());
+    return new CauseReport(subject, task.state().isTerminal() ? state : "removed", reason, because);
   }
 
   /** Returns what went wrong with a task; empty if nothing did. */
@@ -206,8 +169,13 @@ public record CauseReport(
         "service " + new DisplayNames(now).service(service),
         "",
         summary + (isOfTask ? task : ""),
-        because,
-        next);
+        isOfTask ? because.stream().map(this::withSubject).toList() : because);
+  }
+
+  private Line withSubject(Line line) {
+    return line.text().startsWith("it replaced ")
+        ? new Line(line.time(), subject + line.text().substring("it".length()))
+        : line;
   }
 
   /** Returns why a node is not ready, and its conditions. This need not be in its last event. */
@@ -317,63 +285,5 @@ public record CauseReport(
       return start + state + (node == null ? "" : " on " + new DisplayNames(before).node(node));
     }
     return start + state + (why.equals(reason) ? " for the same reason" : ": " + why);
-  }
-
-  /** Suggests commands for a task that does not run. */
-  private static List<String> next(SwarmView view, TaskId id, Task task, long lastGood) {
-    String brief = DisplayNames.brief(id.value());
-    boolean wrong = !EventSummary.reason(task.status()).isEmpty();
-    if (!wrong || view.service(task.serviceId()).isEmpty()) {
-      return List.of();
-    }
-    if (task.nodeId() == null) {
-      return List.of("skep explain " + brief);
-    }
-    if (task.outcome() == TaskOutcome.WITHDRAWN) {
-      return List.of("skep why " + new DisplayNames(view).node(task.nodeId()));
-    }
-    Service service = view.service(task.serviceId()).orElseThrow().value();
-    boolean hasNode = view.node(task.nodeId()).isPresent();
-    TaskSpec present = service.spec().taskTemplate();
-    List<String> next =
-        LostPayloads.advice(
-                EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
-            .orElseGet(() -> afterFailure(brief, task, service, lastGood, hasNode));
-    return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
-  }
-
-  private static List<String> afterFailure(
-      String brief, Task task, Service service, long lastGood, boolean hasNode) {
-    List<String> next = new ArrayList<>();
-    PullFailure pull = PullFailure.of(EventSummary.reason(task.status())).orElse(null);
-    if (pull == PullFailure.LOGIN_REFUSED || pull == PullFailure.LOGIN_REFUSED_OR_MISSING) {
-      next.add(
-          "docker service update --with-registry-auth %s  # after docker login %s"
-              .formatted(task.serviceName(), ImageName.registry(task.spec().image()))
-              .strip());
-    } else if (pull == PullFailure.OTHER) {
-      next.add("docker pull " + task.spec().image() + "  # on the task's node, until it works");
-    }
-    if (pull == PullFailure.LOGIN_REFUSED) {
-      return next;
-    }
-    if (Schedule.isAsked(service.spec()) || Autoscaling.isAsked(service.spec())) {
-      // The revision before the task's is mostly a run or a scaling of the same application.
-      if (service.previousSpec() != null && task.state().isTerminal()) {
-        next.add("skep rollback " + task.serviceName());
-      }
-    } else if (lastGood > 0 && task.state().isTerminal()) {
-      next.add("skep rollback " + task.serviceName() + " --revision " + lastGood);
-    }
-    boolean isStarted = task.state() == TaskState.STARTING && hasProcess(task);
-    if ((task.outcome().hasLastOutput() || isStarted) && hasNode) {
-      next.add("docker service logs " + brief);
-    }
-    return next;
-  }
-
-  private static boolean hasProcess(Task task) {
-    ContainerStatus container = task.status().containerStatus();
-    return container != null && container.pid() != 0;
   }
 }

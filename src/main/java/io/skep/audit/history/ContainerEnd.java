@@ -105,7 +105,7 @@ public final class ContainerEnd {
         lines.add((int) later, line);
       }
     }
-    return new CauseReport(report.subject(), report.state(), report.reason(), lines, report.next());
+    return new CauseReport(report.subject(), report.state(), report.reason(), lines);
   }
 
   /** Returns the latest failure of a chain's service since the command with which it ends. */

@@ -5,6 +5,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Finds the revision that a service had before the updates that have not got through. */
 public final class LastRolledOut {
@@ -14,6 +15,15 @@ public final class LastRolledOut {
 
   /** Returns the newest revision with tasks whose rollout has not failed; may read from disk. */
   public static Optional<Revision> of(ServiceRevisions revisions) {
+    return of(revisions, _ -> true);
+  }
+
+  /** The same among those whose tasks differ from those of this spec. */
+  public static Optional<Revision> otherThan(ServiceRevisions revisions, ServiceSpec failing) {
+    return of(revisions, spec -> !RepeatedSpecs.sameTasks(spec, failing));
+  }
+
+  private static Optional<Revision> of(ServiceRevisions revisions, Predicate<ServiceSpec> wanted) {
     List<Revision> recent =
         revisions
             .page(Long.MAX_VALUE, MOST_LINES, true)
@@ -29,11 +39,12 @@ public final class LastRolledOut {
               .skip(newest)
               .takeWhile(each -> RepeatedSpecs.sameTasks(each.spec(), spec))
               .toList();
-      if (alike.stream()
-          .filter(each -> each.outcome() != null)
-          .findFirst()
-          .map(LastRolledOut::isComplete)
-          .orElse(true)) {
+      if (wanted.test(spec)
+          && alike.stream()
+              .filter(each -> each.outcome() != null)
+              .findFirst()
+              .map(LastRolledOut::isComplete)
+              .orElse(true)) {
         return Optional.of(alike.getFirst());
       }
       newest += alike.size();

@@ -42,11 +42,11 @@ public final class WaitReport {
         task.filter(it -> it.status().err() == null && SlotStates.lostNode(view, it).isEmpty())
             .flatMap(it -> TaskWaits.overdue(view, it, now))
             .orElse("");
-    if (!wait.isEmpty()) {
+    if (!reason.contains(wait)) {
       reason += (reason.isEmpty() ? "" : ", ") + wait;
     }
     Optional<TaskId> stuck = service.flatMap(id -> TaskWaits.notStopping(view, id, now));
-    if (stuck.isPresent()) {
+    if (stuck.isPresent() && !reason.contains(" has not stopped: ")) {
       Task old = view.task(stuck.get()).orElseThrow().value();
       DisplayNames names = new DisplayNames(view);
       reason +=
@@ -56,11 +56,12 @@ public final class WaitReport {
                   Optional.ofNullable(old.nodeId()).map(id -> " on " + names.node(id)).orElse(""),
                   TaskWaits.overdue(view, old, now).orElse(""));
     }
-    reason += service.map(id -> heldUpdate(view, id, now)).filter(_ -> task.isEmpty()).orElse("");
+    if (task.isEmpty() && !reason.contains(" has not started: ")) {
+      reason += service.map(id -> heldUpdate(view, id, now, report.reason())).orElse("");
+    }
     String move = service.map(id -> lastMove(view, id)).orElse("");
     reason += (reason.isEmpty() || move.isEmpty() ? "" : "; ") + move;
-    return new CauseReport(
-        report.subject(), report.state(), reason, report.because(), report.next());
+    return new CauseReport(report.subject(), report.state(), reason, report.because());
   }
 
   private static String lastMove(SwarmView view, ServiceId id) {
@@ -85,14 +86,15 @@ public final class WaitReport {
   }
 
   /** All slots run in these cases, so the report is about none of their tasks. */
-  private static String heldUpdate(SwarmView view, ServiceId id, Instant now) {
+  private static String heldUpdate(SwarmView view, ServiceId id, Instant now, String said) {
     DisplayNames names = new DisplayNames(view);
     Optional<TaskId> waiting = TaskWaits.notStarting(view, id, now);
     if (waiting.isPresent()) {
       Task task = view.task(waiting.get()).orElseThrow().value();
-      return "; %s has not started: %s"
-          .formatted(
-              names.task(waiting.get(), task), TaskWaits.overdue(view, task, now).orElse(""));
+      return TaskWaits.overdue(view, task, now)
+          .filter(why -> !said.contains(why))
+          .map(why -> "; " + names.task(waiting.get(), task) + " has not started: " + why)
+          .orElse("");
     }
     return view.service(id).map(it -> leftOut(view, id, it.value(), names)).orElse("");
   }

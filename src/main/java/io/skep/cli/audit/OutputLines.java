@@ -5,7 +5,11 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.TaskLines;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Adds the last output of failed tasks to other answers. */
 final class OutputLines {
@@ -13,6 +17,10 @@ final class OutputLines {
   private static final String NO_RIGHT = "needs the right logs:service";
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
+
+  /** With these verdicts, the output of an earlier failure would mislead. */
+  private static final Set<String> OTHER_CAUSE =
+      Set.of("cannot-start", "unplaceable", "no-node", "node-silent", "rolled-back");
 
   private OutputLines() {}
 
@@ -25,10 +33,13 @@ final class OutputLines {
    * service that of its latest failure. The answer stands even if there is none to get.
    */
   static void afterWhy(PrintWriter out, ApiClient apiClient, JsonNode story) {
-    if (!story.has("service")) {
+    boolean ofDeployment = story.has("deployment");
+    if (!story.has("service") && !ofDeployment) {
       return;
     }
-    boolean failed = (story.path("state").asText() + story.path("reason")).contains("failed");
+    boolean failed =
+        (story.path("state").asText() + story.path("reason"))
+            .matches("(?s)failed.*|.*(non-zero exit|out of memory|health check).*");
     String access = story.path("output").asText("readable");
     if (!access.equals("readable")) { // Asking would leave a refusal in the log.
       if (failed && access.equals("denied")) {
@@ -38,7 +49,11 @@ final class OutputLines {
     }
     JsonNode kept;
     try {
-      kept = apiClient.get(path(story.path("service").asText()));
+      kept =
+          apiClient.get(
+              ofDeployment
+                  ? "/skep/v1/deployments/" + story.path("deployment").asText() + "/output"
+                  : path(story.path("service").asText()));
     } catch (CommandFailed e) {
       if (failed && e.status() != NOT_FOUND) {
         out.println("  Last output: " + (e.status() == FORBIDDEN ? NO_RIGHT : e.getMessage()));
@@ -48,7 +63,7 @@ final class OutputLines {
     Optional<JsonNode> task = concerned(story, kept.path("tasks"));
     if (task.isPresent()) {
       boolean all = TaskLines.print(out, "  ", task.get(), IN_WHY);
-      if (!all || kept.path("tasks").size() > 1) {
+      if (!ofDeployment && (!all || kept.path("tasks").size() > 1)) {
         out.println("  More: skep output " + kept.path("name").asText());
       }
     } else if (failed) {
@@ -57,14 +72,33 @@ final class OutputLines {
   }
 
   private static Optional<JsonNode> concerned(JsonNode story, JsonNode tasks) {
-    boolean ofService = story.path("subject").asText().startsWith("service ");
+    if (story.has("deployment")) {
+      List<Instant> times = story.path("because").valueStream().map(OutputLines::time).toList();
+      return tasks
+          .valueStream()
+          .filter(
+              task ->
+                  !time(task).isBefore(times.getLast()) && !time(task).isAfter(times.getFirst()))
+          .findFirst();
+    }
+    boolean ofService = story.path("subject").asText().matches("(service|stack) .*");
     boolean hasFailed = !ofService && story.path("state").asText().equals("failed");
-    return story
-        .path("tasks")
-        .valueStream()
+    return Stream.concat(
+            Stream.of(story.at("/health/task")).filter(JsonNode::isTextual),
+            story.path("tasks").valueStream())
         .limit(hasFailed ? 1 : Long.MAX_VALUE)
         .flatMap(id -> tasks.valueStream().filter(task -> task.path("task").equals(id)))
         .findFirst()
-        .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
+        .or(
+            () ->
+                tasks
+                    .valueStream()
+                    .filter(
+                        _ -> ofService && !OTHER_CAUSE.contains(story.at("/health/code").asText()))
+                    .findFirst());
+  }
+
+  private static Instant time(JsonNode of) {
+    return Instant.parse(of.path("time").asText());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.doctor.NoLeader;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
@@ -42,7 +43,7 @@ public final class WhyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
       description =
-          "the name or ID of a task (web.1), service, node, container or other object, also of a"
+          "the name or ID of a task (web.1), service, stack, node, container or other object, also of a"
               + " removed one, or the index of an event")
   String id = "";
 
@@ -50,7 +51,7 @@ public final class WhyCommand implements Callable<Integer> {
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "task, service, node, container, network, secret, config, volume or event (default: the kind with an exact name match,"
+          "task, service, stack, node, container, network, secret, config, volume or event (default: the kind with an exact name match,"
               + " else the first with a matching ID)")
   @Nullable String kind;
 
@@ -67,6 +68,7 @@ public final class WhyCommand implements Callable<Integer> {
       } else {
         print(out, chain);
         OutputLines.afterWhy(out, apiClient, chain);
+        chain.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
       return 0;
@@ -74,24 +76,26 @@ public final class WhyCommand implements Callable<Integer> {
   }
 
   private static void print(PrintWriter out, JsonNode story) {
-    String state = story.path("state").asText().toUpperCase(Locale.ROOT);
-    String reason = story.path("reason").asText();
-    out.println(
-        story.path("subject").asText()
-            + (state.isEmpty() ? "" : ": " + state)
-            + (reason.isEmpty() ? "" : "  " + reason));
-    JsonNode health = story.path("health");
-    if (TROUBLED.contains(health.path("state").asText())) {
-      out.println(
-          "  Health: " + health.path("state").asText() + ", " + health.path("reason").asText());
-    }
+    out.println(headline(story));
     for (JsonNode line : story.path("because")) {
       String time = Moment.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
       out.println("  " + time + "  " + line.path("text").asText());
     }
-    for (JsonNode command : story.path("next")) {
-      out.println("  Next: " + command.asText());
+  }
+
+  private static String headline(JsonNode story) {
+    String verdict = story.at("/health/state").asText();
+    String state = story.path("state").asText().isEmpty() ? verdict : story.path("state").asText();
+    String reason = story.path("reason").asText().replace('\n', ' ');
+    String fault = story.at("/health/reason").asText().replace('\n', ' ');
+    if (TROUBLED.contains(state) && !reason.contains(fault)) {
+      reason = fault + "; " + reason; // A daemon of an earlier release.
+    } else if (reason.isEmpty() && verdict.equals("healthy")) {
+      reason = "it is healthy";
     }
+    return story.path("subject").asText()
+        + (state.isEmpty() ? "" : ": " + state.toUpperCase(Locale.ROOT))
+        + (reason.isEmpty() ? "" : "  " + reason);
   }
 
   private JsonNode chain(ApiClient apiClient) {
@@ -104,14 +108,15 @@ public final class WhyCommand implements Callable<Integer> {
       return apiClient.get(apiClientOptions.json ? path : reveal.in(path + "?told=true"));
     } catch (CommandFailed e) {
       if (e.status() != NOT_FOUND || kind != null) {
-        throw e;
+        throw NoLeader.advised(e);
       }
       String said = String.valueOf(e.getMessage());
       String lost = said.contains(" (what ") ? said.substring(said.lastIndexOf(" (what ")) : "";
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+") ? "; for a request, use 'skep log --request'" : "";
       throw new CommandFailed(
-          "no task, service, node, volume or container is called " + id + lost + hint, NOT_FOUND);
+          "no task, service, stack, node, volume or container is called " + id + lost + hint,
+          NOT_FOUND);
     }
   }
 }

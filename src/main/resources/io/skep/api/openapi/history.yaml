@@ -12,11 +12,11 @@ paths:
           schema:
             type: string
             enum:
-              [any, task, service, node, container, swarm, refusal, network, secret, config,
+              [any, task, service, stack, node, container, swarm, refusal, network, secret, config,
                volume, subscription, event]
           description: >-
             one of `any`, `task`, `service`, `node`, `container`, `swarm`, `refusal`, `network`,
-            `secret`, `config`, `volume`, `subscription`, `deployment`, `event`
+            `secret`, `config`, `volume`, `subscription`, `stack`, `event`
         - { name: id, in: path, required: true, schema: { type: string } }
         - name: told
           in: query
@@ -196,7 +196,11 @@ components:
         state: { type: string }
         reason: { type: [string, "null"] }
         because: { type: array, items: { $ref: "#/components/schemas/StoryLine" } }
-        next: { type: array, items: { type: string }, description: commands that tell more }
+        next:
+          type: array
+          items: { type: string }
+          description: "commands, some with a comment after `#`; the remedy comes last"
+        deployment: { type: string, description: the ID of a deployment in which a service has failed }
         health: { $ref: "#/components/schemas/Verdict" }
         service: { type: string, description: "the ID of the service, for a service or a task" }
         tasks:

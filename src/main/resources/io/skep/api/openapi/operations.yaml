@@ -209,6 +209,10 @@ components:
           items: { $ref: "#/components/schemas/Duty" }
           description: the control loops of the leader; missing on other nodes
         message: { type: string, description: all that is wrong }
+        next:
+          type: array
+          items: { type: string }
+          description: what to run for the first part that is not ok
         services:
           type: array
           items: { $ref: "#/components/schemas/TroubledService" }

@@ -173,6 +173,19 @@ final class TeamHistoryTest {
   }
 
   @Test
+  void aStackHasOnlyTheServicesOfTheTeam() {
+    String stacked =
+        spec("mixed_one", "a", "1", 0)
+            .replace("'team'", "'com.docker.stack.namespace':'mixed','team'");
+    swarm.send("adam", "POST", "/services/create", stacked).ok();
+    for (String kind : List.of("any", "stack")) {
+      String path = "/skep/v1/why/" + kind + "/mixed?told=true";
+      assertThat(swarm.get(user("a"), path).ok().body()).contains("stack mixed", "mixed_one");
+      assertThat(swarm.get(user("b"), path).status()).isEqualTo(404);
+    }
+  }
+
+  @Test
   void inspectPassesOverVolumesForARoleThatMayReadNone() {
     String role = "{'role':'c','rules':['read:service:team=c']}";
     swarm.send("adam", "POST", "/skep/v1/access/roles", role).ok();

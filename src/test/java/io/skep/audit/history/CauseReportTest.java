@@ -3,7 +3,9 @@ package io.skep.audit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.access.Sight;
 import io.skep.api.json.DockerMapper;
+import io.skep.diagnosis.why.Asking;
 import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
@@ -121,6 +123,10 @@ final class CauseReportTest {
     return new TaskStatus(Life.START, state, null, error, null, null);
   }
 
+  private List<String> next(String name) {
+    return new Asking(log, Life.START, Sight.ALL).why(name).next();
+  }
+
   private CauseReport story(String kind, String name) {
     List<LoggedEvent> chain = new CauseChain(eventHistory).chain(log.view().current(), kind, name);
     return CauseReport.of(
@@ -143,7 +149,7 @@ final class CauseReportTest {
         .containsExactly(
             "it replaced zvhzi2x, rejected for the same reason",
             "root updated shop_web: image alpine:latest -> alpine:nosuch (revision 2)");
-    assertThat(causeReport.next()).containsExactly("skep rollback shop_web --revision 1");
+    assertThat(next("shop_web.1")).contains("skep rollback shop_web --revision 1");
   }
 
   /** A registry refused the stored password, and the advice was a rollback. */
@@ -155,10 +161,10 @@ final class CauseReportTest {
           unauthorized: authentication required | --with-registry-auth
           Head "http://r/v2/a": no basic auth credentials | --with-registry-auth
           denied: Your authorization token has expired | --with-registry-auth
-          pull access denied for a, repository does not exist | --with-registry-auth,skep rollback
-          manifest for a:2 not found: manifest unknown | skep rollback
-          dial tcp: connection refused | docker pull alpine:nosuch,skep rollback
-          open /var/lib/docker/tmp: permission denied | docker pull alpine:nosuch,skep rollback
+          pull access denied for a, repository does not exist | skep rollback,--image,--with-registry-auth
+          manifest for a:2 not found: manifest unknown | skep rollback,--image
+          dial tcp: connection refused | skep rollback,docker pull alpine:nosuch
+          open /var/lib/docker/tmp: permission denied | skep rollback,docker pull alpine:nosuch
           """)
   void theAdviceFitsTheErrorOfThePull(String answer, String commands) {
     long updated = log.write(SERVICE, new ServiceUpdated(spec("alpine:nosuch")), ROOT, COMMAND);
@@ -168,7 +174,7 @@ final class CauseReportTest {
     CauseReport report = story("task", "shop_web.1");
 
     assertThat(report.reason()).endsWith(answer);
-    assertThat(report.next())
+    assertThat(next("shop_web.1"))
         .zipSatisfy(List.of(commands.split(",")), (next, part) -> assertThat(next).contains(part));
   }
 
@@ -189,16 +195,52 @@ final class CauseReportTest {
     rejected("t1", null, updated, spec.taskTemplate(), "secret not found: db");
     rejected("t2", null, updated, spec.taskTemplate(), "config not found: db");
 
-    assertThat(story("task", "t1").next())
+    assertThat(next("t1"))
         .containsExactly(
             "docker secret create NEW FILE  # replaces secret db, which has no content",
             "docker service update --secret-rm db --secret-add source=NEW,target=password shop_web");
-    assertThat(story("task", "t2").next().getLast())
+    assertThat(next("t2").getLast())
         .endsWith("--config-rm db --config-add 'source=NEW,target=/my conf' shop_web");
 
     log.write(SERVICE, new ServiceUpdated(spec("a")), ROOT, COMMAND);
-    assertThat(story("task", "t1").next())
-        .containsExactly("docker service inspect --pretty shop_web");
+    assertThat(next("t1")).containsExactly("skep why shop_web  # shows how the service is now");
+  }
+
+  @Test
+  void aMissingPathIsQuotedForTheShell() {
+    rejected(
+        "t1",
+        null,
+        log.lastIndex(),
+        Specs.task("alpine:latest"),
+        "bind source path does not exist: /a;b");
+    assertThat(next("shop_web").getLast()).startsWith("mkdir -p '/a;b'  # on m1");
+  }
+
+  @Test
+  void aPromotionIsNoOutage() {
+    log.write(
+        NODE, new NodeStatusChanged(new NodeStatus(NodeState.DOWN, "long ago", null)), COMMAND);
+    log.write(NODE, new NodeStatusChanged(new NodeStatus(NodeState.READY, null, null)), COMMAND);
+    log.write(
+        NODE, new NodeUpdated(new NodeSpec(null, Map.of(), "manager", "active")), ROOT, COMMAND);
+    for (NodeState state : List.of(NodeState.UNKNOWN, NodeState.READY)) {
+      log.write(NODE, new NodeStatusChanged(new NodeStatus(state, null, null)), COMMAND);
+    }
+    assertThat(story("node", "m1").because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly("root updated node m1: role worker -> manager");
+  }
+
+  @Test
+  void aStoppedDaemonIsAFault() {
+    log.write(
+        NODE,
+        new NodeStatusChanged(
+            new NodeStatus(NodeState.UNKNOWN, "its daemon was stopped; " + NodeStatus.KEPT, null)),
+        COMMAND);
+    assertThat(new Asking(log, Life.START, Sight.ALL).why("m1").health().isTroubled()).isTrue();
+    assertThat(next("m1").getLast()).startsWith("systemctl start skep  # on m1");
   }
 
   @Test

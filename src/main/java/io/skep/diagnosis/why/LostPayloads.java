@@ -1,8 +1,10 @@
-package io.skep.audit.history;
+package io.skep.diagnosis.why;
 
+import io.skep.model.EntityKind;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.FileTarget;
+import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,13 +44,22 @@ final class LostPayloads {
         "docker service update --%1$s-rm %2$s --%1$s-add %3$s %4$s"
             .formatted(
                 lost.kind(),
-                quoted(lost.name()),
-                quoted("source=NEW,target=" + Objects.requireNonNullElse(target, lost.name())),
+                ShellWords.quoted(lost.name()),
+                ShellWords.quoted(
+                    "source=NEW,target=" + Objects.requireNonNullElse(target, lost.name())),
                 service));
   }
 
-  private static String quoted(String word) {
-    return word.matches("[\\w.,=/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  /** Whether a secret or config of this spec has been removed. */
+  static boolean anyRemoved(SwarmView view, @Nullable TaskSpec spec) {
+    return uses(spec).stream()
+        .anyMatch(
+            use ->
+                view.shared()
+                    .nameOf(
+                        use.kind().equals("secret") ? EntityKind.SECRET : EntityKind.CONFIG,
+                        String.valueOf(use.id()))
+                    .isEmpty());
   }
 
   private static List<Use> uses(@Nullable TaskSpec spec) {

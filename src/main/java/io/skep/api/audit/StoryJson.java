@@ -1,0 +1,58 @@
+package io.skep.api.audit;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.health.Verdicts;
+import io.skep.api.http.Json;
+import io.skep.api.output.TasksConcerned;
+import io.skep.audit.history.CauseReport;
+import io.skep.diagnosis.why.Inquiry;
+import io.skep.diagnosis.why.Story;
+import io.skep.model.DeploymentId;
+import java.util.Optional;
+
+/** Stories as clients get them. */
+final class StoryJson {
+  private StoryJson() {}
+
+  static ObjectNode of(Inquiry inquiry, Story story) {
+    CauseReport report = story.report();
+    ObjectNode json =
+        Json.object()
+            .put("subject", report.subject())
+            .put("state", report.state())
+            .put("reason", report.reason());
+    Optional.ofNullable(story.health())
+        .ifPresent(verdict -> json.set("health", Verdicts.json(verdict)));
+    ArrayNode because = json.putArray("because");
+    report
+        .because()
+        .forEach(
+            line ->
+                because.addObject().put("time", line.time().toString()).put("text", line.text()));
+    story.next().forEach(json.putArray("next")::add);
+    Rights rights = inquiry.sight().sight().rights();
+    TasksConcerned.addTo(
+        json, inquiry.view(), story.chain(), inquiry.before(story.chain()), rights);
+    String id = story.chain().getFirst().id();
+    inquiry
+        .view()
+        .shared()
+        .deployments()
+        .get(new DeploymentId(id))
+        .filter(it -> it.failure() != null && it.failure().service() != null)
+        .ifPresent(
+            it ->
+                json.put("deployment", id)
+                    .put(
+                        "output",
+                        rights.allow(new Action(Verb.LOGS, Kind.SERVICE, it.labels()))
+                            ? "readable"
+                            : "denied"));
+    return json;
+  }
+}

@@ -1,0 +1,108 @@
+package io.skep.diagnosis.why;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
+import io.skep.model.display.PlainText;
+import io.skep.model.image.PullFailure;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.Ending;
+import io.skep.model.spec.container.ImageName;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What helps against the error of a task.
+ *
+ * @param fixes none if the error does not tell
+ * @param rollbackHelps false if earlier revisions would fail in the same way
+ */
+record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
+  private static final String NO_PATH = "bind source path does not exist: ";
+
+  static FailureRemedies of(SwarmView view, Task task, Service service) {
+    String error = Objects.requireNonNullElse(task.status().err(), "");
+    return LostPayloads.advice(error, task.spec(), service.name(), service.spec().taskTemplate())
+        .map(fixes -> new FailureRemedies(fixes, false))
+        .orElseGet(
+            () ->
+                new FailureRemedies(
+                    fixes(view, task, error),
+                    PullFailure.of(error).orElse(null) != PullFailure.LOGIN_REFUSED));
+  }
+
+  private static List<String> fixes(SwarmView view, Task task, String error) {
+    String name = task.serviceName();
+    String host =
+        Optional.ofNullable(task.nodeId())
+            .map(new DisplayNames(view)::node)
+            .map(PlainText::line)
+            .orElse("its node");
+    Ending ending = task.status().ending();
+    if (ending != null && ending.kind() == Ending.Kind.OUT_OF_MEMORY) {
+      Long limit = ending.memoryLimit();
+      return List.of(
+          limit == null
+              ? "docker service update --reserve-memory BYTES "
+                  + name
+                  + "  # finds a node with enough"
+              : "docker service update --limit-memory %sM %s  # doubles the limit"
+                  .formatted(2 * (limit >> 20), name));
+    }
+    if (error.contains(NO_PATH)) {
+      String path = error.substring(error.indexOf(NO_PATH) + NO_PATH.length());
+      return List.of(
+          "mkdir -p %s  # on %s, if the path is right and names a directory"
+              .formatted(ShellWords.quoted(path), host));
+    }
+    if (error.contains("address already in use") || error.contains("port is already allocated")) {
+      return List.of("ss -ltunp  # on " + host + ", shows which program has the port");
+    }
+    String image = task.spec().image();
+    String login =
+        "docker service update --with-registry-auth %s  # after docker login %s"
+            .formatted(name, ImageName.registry(image))
+            .strip();
+    String other =
+        "docker service update --image IMAGE " + name + "  # if the name or tag is wrong";
+    return switch (PullFailure.of(error).orElse(null)) {
+      case LOGIN_REFUSED -> List.of(login);
+      case LOGIN_REFUSED_OR_MISSING -> List.of(other, login);
+      case MISSING -> List.of(other);
+      case OTHER ->
+          List.of(
+              "docker pull " + ShellWords.quoted(image) + "  # on " + host + ", until it works");
+      case null -> error.startsWith("No such image") ? List.of(other) : List.of();
+    };
+  }
+
+  /**
+   * Returns a command that tells more. It names the service, as a crash loop soon forgets a task.
+   */
+  static String look(SwarmView view, Task task) {
+    if (!hasRun(task)) {
+      return "docker service inspect --pretty " + task.serviceName();
+    }
+    boolean answers =
+        Optional.ofNullable(task.nodeId())
+            .flatMap(view::node)
+            .filter(node -> node.value().isReady())
+            .isPresent();
+    return answers
+        ? "docker service logs --tail 50 " + task.serviceName()
+        : "skep output " + task.serviceName();
+  }
+
+  /** Whether its program has started, and so may have written something. */
+  static boolean hasRun(Task task) {
+    ContainerStatus container = task.status().containerStatus();
+    return task.runningAt() != null
+        || task.outcome() == TaskOutcome.COMPLETED
+        || String.valueOf(task.status().err()).contains("non-zero exit")
+        || task.status().isUnhealthy()
+        || (container != null && container.pid() != 0);
+  }
+}

@@ -1,0 +1,87 @@
+package io.skep.diagnosis.why;
+
+import io.skep.access.Kind;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.history.ServiceRevisions;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one client's question is answered from.
+ *
+ * @param past returns the whole view before the event with an index
+ */
+public record Inquiry(
+    SwarmView view,
+    Instant now,
+    EventHistory history,
+    LongFunction<SwarmView> past,
+    EventSight sight,
+    Masking masking,
+    Limits limits) {
+  /** Returns the views before the events of a chain, as the client may see them. */
+  public LongFunction<SwarmView> before(List<LoggedEvent> chain) {
+    return index -> {
+      SwarmView whole = past.apply(index);
+      return chain.stream()
+          .filter(event -> event.index() == index)
+          .findFirst()
+          .map(event -> sight.before(whole, event))
+          .orElse(whole);
+    };
+  }
+
+  /** Returns what the client may see of a chain; nothing if it may not see its subject. */
+  public List<LoggedEvent> visible(List<LoggedEvent> chain) {
+    return chain.isEmpty() || !sight.sees(chain.getFirst()) ? List.of() : sight.only(chain);
+  }
+
+  /** Returns a service that exists and that the client may read. */
+  Optional<Service> service(ServiceId id) {
+    return view.service(id).map(Versioned::value).filter(it -> reads(it.spec()));
+  }
+
+  /** Returns a node that exists and that the client may read. */
+  Optional<Node> node(@Nullable NodeId id) {
+    return Optional.ofNullable(id)
+        .flatMap(view::node)
+        .map(Versioned::value)
+        .filter(it -> sight.sight().reads(Kind.NODE, it.spec().labels()));
+  }
+
+  Optional<Task> task(@Nullable TaskId id) {
+    return Optional.ofNullable(id).flatMap(view::task).map(Versioned::value);
+  }
+
+  boolean reads(ServiceSpec spec) {
+    return sight.sight().reads(Kind.SERVICE, spec.labels());
+  }
+
+  HealthVerdict verdict(ServiceId id) {
+    return ServiceHealth.of(view, id, now).verdict();
+  }
+
+  Optional<ServiceRevisions> revisions(ServiceId id) {
+    return ServiceRevisions.of(
+        history.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id);
+  }
+}

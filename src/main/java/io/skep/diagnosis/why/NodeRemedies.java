@@ -1,0 +1,75 @@
+package io.skep.diagnosis.why;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.diagnosis.health.HostRemedies;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeStatus;
+import io.skep.model.NodeId;
+import io.skep.model.display.PlainText;
+import io.skep.state.SickNodes;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What brings a node back to work. */
+final class NodeRemedies {
+  private NodeRemedies() {}
+
+  /**
+   * Returns the commands for the first of these nodes that takes no tasks, if the client sees it.
+   */
+  static Optional<List<String>> ofFirst(Inquiry inquiry, Stream<NodeId> nodes) {
+    return nodes
+        .flatMap(
+            id ->
+                inquiry
+                    .node(id)
+                    .filter(node -> !isGone(node))
+                    .filter(
+                        node ->
+                            !node.isReady()
+                                || !node.isActive()
+                                || SickNodes.hindering(node, true).findAny().isPresent())
+                    .map(node -> of(inquiry.view(), id, node))
+                    .stream())
+        .findFirst();
+  }
+
+  /** Returns the commands; none if the node is healthy. */
+  static List<String> of(SwarmView view, NodeId id, Node node) {
+    String name = ShellWords.node(view, id);
+    String host = PlainText.line(new DisplayNames(view).node(id));
+    if (isGone(node)) {
+      return List.of(
+          "docker swarm join-token worker  # prints the command with which "
+              + host
+              + " joins as a new node");
+    }
+    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).isTroubled()) {
+      return List.of("docker node ls  # shows when the change is over");
+    }
+    if (!node.isReady()) {
+      return List.of(
+          "skep doctor  # on " + host + ", if its daemon runs",
+          "systemctl start skep  # on " + host + ", if it does not");
+    }
+    if (!node.conditions().isEmpty()) {
+      return List.of(HostRemedies.of(node.conditions().getFirst().message(), host));
+    }
+    if (node.isUnreachableManager()) {
+      return List.of("skep doctor  # on " + host);
+    }
+    return node.isActive()
+        ? List.of()
+        : List.of(
+            "docker node update --availability active " + name + "  # lets it take tasks again");
+  }
+
+  /** Whether starting its daemon would not bring it back. */
+  private static boolean isGone(Node node) {
+    String message = node.status().message();
+    return NodeStatus.LEFT.equals(message) || NodeStatus.LEFT_BY_RESTORE.equals(message);
+  }
+}

@@ -1,0 +1,282 @@
+package io.skep.diagnosis.why;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.LastRolledOut;
+import io.skep.audit.history.RepeatedSpecs;
+import io.skep.diagnosis.verdict.ConstraintMatches;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.CanaryProgress;
+import io.skep.state.Slot;
+import io.skep.state.SlotHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What to do about a service, which the client may read. */
+record ServiceRemedies(Inquiry inquiry, ServiceId id) {
+  /** Returns the commands for a verdict of the service or of a slot; none if all is well. */
+  List<String> of(HealthVerdict verdict) {
+    String name = service().name();
+    if (!verdict.isTroubled() && verdict.state() != HealthVerdict.State.CHANGING) {
+      return List.of();
+    }
+    TaskId told = verdict.task();
+    Task task = inquiry.task(told).orElse(null);
+    return switch (verdict.code()) {
+      case "canaries" ->
+          CanaryProgress.of(inquiry.view(), id).filter(CanaryProgress::isReady).isPresent()
+              ? List.of(
+                  "docker service rollback " + name + "  # drops the canaries",
+                  "skep promote " + name)
+              : List.of(tasks());
+      case "rolled-back" ->
+          List.of(
+              "skep revisions "
+                  + name
+                  + "  # shows the update that failed; correct it and send it again");
+      case "no-node" -> withoutNode(service().spec().taskTemplate(), Optional.empty());
+      case "restarting", "job-running" ->
+          task == null
+              ? List.of(tasks())
+              : ofNode(task)
+                  .orElseGet(
+                      () ->
+                          afterFailure(
+                              task, !service().hasSettled() || !FailureRemedies.hasRun(task)));
+      default -> {
+        List<String> next =
+            new ArrayList<>(
+                told == null || task == null
+                    ? withRollback(List.of(tasks()), service().hasPaused())
+                    : ofPresentTask(told, task));
+        if (Set.of("gave-up", "job-failed").contains(verdict.code())
+            && next.stream()
+                .noneMatch(
+                    command -> command.contains(" update ") || command.contains(" rollback "))) {
+          next.add(
+              "docker service update --force " + name + "  # tries again, once the cause is fixed");
+        }
+        yield next;
+      }
+    };
+  }
+
+  /** Returns the commands for a task with an error or a wait, which may be a thing of the past. */
+  List<String> ofTask(TaskId taskId, Task task) {
+    boolean isPresent =
+        task.isRunnable()
+            || (task.hasFailed(service().spec())
+                && hasPresentSpec(task)
+                && inquiry.verdict(id).isTroubled());
+    return isPresent
+        ? ofPresentTask(taskId, task)
+        : List.of("skep why " + service().name() + "  # shows how the service is now");
+  }
+
+  private List<String> ofPresentTask(TaskId taskId, Task task) {
+    if (task.lacksNode()) {
+      Optional<NodeId> last =
+          SlotHistory.of(inquiry.view(), id, _ -> true).stream()
+              .filter(slot -> slot.slot().equals(Slot.of(inquiry.view(), task)))
+              .findFirst()
+              .flatMap(SlotHistory::lastNode);
+      return Stream.concat(
+              Stream.of(
+                  "skep explain "
+                      + DisplayNames.brief(taskId.value())
+                      + "  # shows what each node lacks"),
+              (task.status().isWaiting()
+                      ? NodeRemedies.ofFirst(inquiry, last.stream()).orElse(List.of())
+                      : withRoom(task, last))
+                  .stream())
+          .toList();
+    }
+    if (task.hasFailed(service().spec())) {
+      return afterFailure(task, true);
+    }
+    return ofNode(task)
+        .or(
+            () ->
+                task.volumes().stream()
+                    .map(each -> VolumeRemedies.of(inquiry, each.id()))
+                    .filter(next -> !next.isEmpty())
+                    .findFirst())
+        .orElseGet(
+            () ->
+                withRollback(
+                    List.of(
+                        FailureRemedies.hasRun(task)
+                            ? FailureRemedies.look(inquiry.view(), task)
+                            : tasks()),
+                    service().hasPaused()));
+  }
+
+  /** A drain is wanted, and a node is not to blame for a program that has failed. */
+  private Optional<List<String>> ofNode(Task task) {
+    return NodeRemedies.ofFirst(
+        inquiry,
+        Stream.ofNullable(task.nodeId())
+            .filter(
+                node ->
+                    !task.hasFailed(service().spec())
+                        && inquiry.node(node).filter(Node::isActive).isPresent()));
+  }
+
+  private List<String> withRoom(Task task, Optional<NodeId> last) {
+    if (ConstraintMatches.of(inquiry.view(), task.spec()).fitting() == 0) {
+      return withoutNode(task.spec(), last);
+    }
+    String error = String.valueOf(task.status().err());
+    String name = service().name();
+    long running = ServiceHealth.of(inquiry.view(), id, inquiry.now()).running();
+    return ofSuitableNode(task.spec(), last)
+        .orElseGet(
+            () ->
+                withRollback(
+                    error.contains("insufficient resources")
+                        ? List.of(
+                            "docker service update --reserve-cpu CPUS --reserve-memory BYTES "
+                                + name
+                                + "  # reserve less, or add a node")
+                        : running > 0
+                                && service().hasSettled()
+                                && service().spec().replicas().isPresent()
+                            ? List.of(
+                                "docker service scale "
+                                    + name
+                                    + "="
+                                    + running
+                                    + "  # or add a node")
+                            : List.of(),
+                    !service().hasSettled()));
+  }
+
+  /** No node that is ready and active meets the constraints. */
+  private List<String> withoutNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
+    return ofSuitableNode(spec, last)
+        .orElseGet(
+            () ->
+                withRollback(
+                    ConstraintMatches.of(inquiry.view(), spec).constraints().stream()
+                        .filter(each -> each.nodes() + each.unavailable() == 0)
+                        .map(each -> meeting(each.constraint()))
+                        .findFirst()
+                        .map(List::of)
+                        .orElse(List.of("docker node ls")),
+                    !service().hasSettled()));
+  }
+
+  private Optional<List<String>> ofSuitableNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
+    // While other nodes meet the constraints, only its last node or a sick one is a likely cause.
+    boolean isAnyWelcome = ConstraintMatches.of(inquiry.view(), spec).fitting() == 0;
+    Stream<NodeId> nodes =
+        Stream.concat(
+            last.stream(),
+            inquiry.view().nodes().keySet().stream()
+                .sorted()
+                .filter(
+                    node ->
+                        isAnyWelcome
+                            || inquiry
+                                .node(node)
+                                .filter(it -> it.isReady() && it.isActive())
+                                .isPresent()));
+    Placement placement = spec == null ? null : spec.placement();
+    return NodeRemedies.ofFirst(
+        inquiry,
+        nodes.filter(
+            node ->
+                inquiry
+                    .node(node)
+                    .filter(it -> Eligibility.meets(node, it, placement))
+                    .isPresent()));
+  }
+
+  private String meeting(String constraint) {
+    String label = constraint.strip().replaceFirst("^node\\.labels\\.(\\S+?)\\s*==\\s*", "$1=");
+    return label.equals(constraint.strip())
+        ? "docker service update --constraint-rm %s %s  # or add a node that meets it"
+            .formatted(ShellWords.quoted(constraint), service().name())
+        : "docker node update --label-add %s NODE  # for a node that should run it"
+            .formatted(ShellWords.quoted(label));
+  }
+
+  /** A rollback is the surest way out of an update that is not through; later, it is a guess. */
+  private List<String> afterFailure(Task task, boolean mayRollBack) {
+    FailureRemedies remedies = FailureRemedies.of(inquiry.view(), task, service());
+    List<String> next = new ArrayList<>(remedies.fixes());
+    if (mayRollBack && remedies.rollbackHelps() && hasPresentSpec(task)) {
+      rollback().ifPresent(command -> next.add(service().hasSettled() ? 0 : next.size(), command));
+    }
+    if (remedies.fixes().isEmpty()) {
+      next.addFirst(FailureRemedies.look(inquiry.view(), task));
+    }
+    return next;
+  }
+
+  private List<String> withRollback(List<String> others, boolean helps) {
+    return helps ? Stream.concat(others.stream(), rollback().stream()).toList() : others;
+  }
+
+  /** A job would run its old version again, which an old migration must not. */
+  private Optional<String> rollback() {
+    ServiceSpec spec = service().spec();
+    if (spec.runsToCompletion() && !Schedule.isAsked(spec)) {
+      return Optional.empty();
+    }
+    return spec.label(StackSpec.NAMESPACE)
+        .flatMap(inquiry.view().shared().deployments()::underWay)
+        .filter(
+            each ->
+                inquiry
+                    .view()
+                    .shared()
+                    .deployments()
+                    .get(each)
+                    .filter(it -> inquiry.sight().sight().sees(it.topic()))
+                    .isPresent())
+        .map(DeploymentStory::watch)
+        .or(
+            () ->
+                inquiry
+                    .revisions(id)
+                    .flatMap(all -> LastRolledOut.otherThan(all, spec))
+                    .filter(
+                        good ->
+                            inquiry.reads(good.spec())
+                                && !LostPayloads.anyRemoved(
+                                    inquiry.view(), good.spec().taskTemplate()))
+                    .map(
+                        good ->
+                            "skep rollback " + service().name() + " --revision " + good.number()));
+  }
+
+  private boolean hasPresentSpec(Task task) {
+    return RepeatedSpecs.unforced(task.spec())
+        .equals(RepeatedSpecs.unforced(service().spec().taskTemplate()));
+  }
+
+  private String tasks() {
+    return "docker service ps --no-trunc " + service().name();
+  }
+
+  private Service service() {
+    return inquiry.service(id).orElseThrow();
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.diagnosis.why;
+
+import io.skep.audit.history.CauseChain;
+import io.skep.audit.history.CauseReport;
+import io.skep.audit.history.NamedObject;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.entity.deployment.Deployment;
+import io.skep.model.DeploymentId;
+import io.skep.model.ServiceId;
+import io.skep.model.stack.StackSpec;
+import io.skep.state.LoggedEvent;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Tells a stack by the worst of its services that the client may read. */
+public final class StackStory {
+  private static final int MOST_OTHERS = 5;
+
+  private final Inquiry inquiry;
+  private final String name;
+  private final SortedMap<String, ServiceId> ids = new TreeMap<>();
+  private final SortedMap<String, HealthVerdict> verdicts = new TreeMap<>();
+
+  private StackStory(Inquiry inquiry, String name) {
+    this.inquiry = inquiry;
+    this.name = name;
+    for (ServiceId id : inquiry.view().services().keySet()) {
+      inquiry
+          .service(id)
+          .filter(it -> it.spec().label(StackSpec.NAMESPACE).filter(name::equals).isPresent())
+          .ifPresent(it -> ids.put(it.name(), id));
+    }
+    ids.forEach((service, id) -> verdicts.put(service, inquiry.verdict(id)));
+  }
+
+  /**
+   * Returns the story; empty if there is no such stack, or if the other object is the better
+   * answer.
+   *
+   * @param other what else was found under this name
+   */
+  public static Optional<Story> of(Inquiry inquiry, String name, Optional<NamedObject> other) {
+    StackStory stack = new StackStory(inquiry, name);
+    return stack.ids.isEmpty() || other.filter(stack::yieldsTo).isPresent()
+        ? Optional.empty()
+        : stack.tell(other.flatMap(stack::failure).orElse(""));
+  }
+
+  /** The last deployment speaks for its stack until something else has happened. */
+  private boolean yieldsTo(NamedObject other) {
+    if (other.isRemoved() || !other.name().equals(name)) {
+      return false;
+    }
+    Deployment deployment =
+        inquiry.view().shared().deployments().get(new DeploymentId(other.id())).orElse(null);
+    if (deployment == null || !deployment.state().hasEnded()) {
+      return true;
+    }
+    return verdicts.values().stream()
+            .noneMatch(each -> each.isTroubled() && !each.code().equals("rolled-back"))
+        && isLatest(other);
+  }
+
+  private Optional<String> failure(NamedObject deployment) {
+    return inquiry
+        .view()
+        .shared()
+        .deployments()
+        .get(new DeploymentId(deployment.id()))
+        .filter(it -> it.spec().stack().equals(name) && isLatest(deployment))
+        .map(Deployment::failure)
+        .map(it -> "; its last deployment has failed: " + it.reason());
+  }
+
+  private boolean isLatest(NamedObject deployment) {
+    return ids.values().stream()
+        .flatMap(id -> inquiry.revisions(id).flatMap(all -> all.get(all.newest())).stream())
+        .noneMatch(last -> last.changesApplication() && last.index() > deployment.lastIndex());
+  }
+
+  private Optional<Story> tell(String more) {
+    HealthVerdict verdict = HealthVerdict.ofStack(verdicts);
+    String worst =
+        Collections.min(verdicts.entrySet(), Comparator.comparing(each -> each.getValue().state()))
+            .getKey();
+    ServiceId id = Objects.requireNonNull(ids.get(worst));
+    List<LoggedEvent> chain =
+        inquiry.visible(
+            new CauseChain(inquiry.history()).chain(inquiry.view(), "service", id.value()));
+    if (chain.isEmpty()) {
+      return Optional.empty();
+    }
+    Story service = new Stories(inquiry).ofService(id, chain);
+    Stream<String> others =
+        verdicts.entrySet().stream()
+            .filter(each -> each.getValue().isTroubled() && !each.getKey().equals(worst))
+            .limit(MOST_OTHERS)
+            .map(each -> "skep why " + each.getKey());
+    return Optional.of(
+        new Story(
+            new CauseReport(
+                "stack " + name, "", verdict.reason() + more, service.report().because()),
+            chain,
+            verdict,
+            Stream.concat(others, service.next().stream()).toList()));
+  }
+}

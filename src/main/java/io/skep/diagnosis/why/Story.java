@@ -1,0 +1,33 @@
+package io.skep.diagnosis.why;
+
+import io.skep.audit.history.CauseReport;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.state.LoggedEvent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer of {@code skep why}.
+ *
+ * @param chain the events behind it that the client may see; not empty
+ * @param health null for an object that is removed, or of a kind that is not judged
+ * @param next commands with their comments; what only tells more comes first, the remedy last
+ */
+public record Story(
+    CauseReport report,
+    List<LoggedEvent> chain,
+    @Nullable HealthVerdict health,
+    List<String> next) {
+  Story saying(String state, String reason) {
+    return new Story(
+        new CauseReport(report.subject(), state, reason, report.because()), chain, health, next);
+  }
+
+  Story judged(HealthVerdict verdict) {
+    return new Story(report, chain, verdict, next);
+  }
+
+  Story advising(List<String> commands) {
+    return new Story(report, chain, health, commands);
+  }
+}

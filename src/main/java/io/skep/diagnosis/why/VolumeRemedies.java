@@ -1,0 +1,37 @@
+package io.skep.diagnosis.why;
+
+import io.skep.access.Kind;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.model.VolumeId;
+import io.skep.orchestrator.volume.VolumeWaits;
+import java.util.List;
+
+/** What to do about a cluster volume. It never advises what could give a volume two writers. */
+final class VolumeRemedies {
+  private VolumeRemedies() {}
+
+  /** Returns the commands; none if the volume has no problem. */
+  static List<String> of(Inquiry inquiry, VolumeId id) {
+    Volume volume =
+        inquiry
+            .view()
+            .shared()
+            .volumes()
+            .get(id)
+            .filter(it -> inquiry.sight().sight().reads(Kind.CLUSTER_VOLUME, it.spec().labels()))
+            .orElse(null);
+    if (volume == null || VolumeWaits.problems(inquiry.view(), id).isEmpty()) {
+      return List.of();
+    }
+    if (volume.suspended()) {
+      return List.of(
+          "docker volume inspect "
+              + ShellWords.quoted(volume.name())
+              + "  # resume it only when no node of the old swarm uses it");
+    }
+    return NodeRemedies.ofFirst(inquiry, volume.attachments().stream().map(Attachment::node))
+        .orElse(
+            List.of("skep doctor  # checks the drivers, on the leader and on the volume's node"));
+  }
+}

@@ -1,0 +1,214 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.access.Sight;
+import io.skep.diagnosis.why.Asking;
+import io.skep.diagnosis.why.Story;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.Ending;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.node.NodeCondition;
+import io.skep.model.stack.StackSpec;
+import io.skep.testdata.MemoryLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each answer of {@code skep why} begins with the cause and ends with the remedy. */
+final class RemedyTest {
+  private static final ServiceId WEB = new ServiceId("idofweb");
+  private static final String START_N1 = "systemctl start skep  # on n1";
+
+  private final SimulatedSwarm swarm = new VolumeBench(5, true).swarm;
+  private final SimulatedNode first =
+      swarm.join(Specs.node("active", Map.of()), Specs.description("n1", 2));
+
+  @BeforeEach
+  void aSecondNode() {
+    swarm.join(Specs.node("active", Map.of()), Specs.description("n2", 2));
+    run(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "crash:2, non-zero exit (2), docker service logs",
+    "ends:1, exited with code 0, docker service logs",
+    "sick:1, its health check failed, docker service logs",
+    "missing:1, No such image, docker service update --",
+    "broken:1, exec format error, docker service inspect"
+  })
+  void aLoopIsToldAtEachInstant(String image, String cause, String remedy) {
+    deploy(web(image).build());
+    for (int second = 0; second < 10; second++) {
+      allSay(cause, remedy);
+      run(1);
+    }
+  }
+
+  @Test
+  void anOomKillNamesTheLimit() {
+    deploy(web("web:1").build());
+    TaskId task = swarm.view().tasksOf(WEB).iterator().next();
+    MemoryLog log = log();
+    TaskStatus killed =
+        new TaskStatus(
+            swarm.clock().instant(),
+            TaskState.FAILED,
+            "started",
+            "task: non-zero exit (137)",
+            null,
+            null,
+            new Ending(Ending.Kind.OUT_OF_MEMORY, null, 16L << 20));
+    log.write(
+        "task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(killed)));
+    Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
+    assertThat(story.health().reason()).endsWith("out of memory at its limit of 16 MiB");
+    assertThat(story.next().getLast()).startsWith("docker service update --limit-memory 32M web");
+  }
+
+  @Test
+  void theRollbackOfAPausedUpdatePassesOverOtherFailures() {
+    for (String image : List.of("web:1", "crash:1", "missing:1")) {
+      deploy(web(image).build());
+    }
+    allSay("No such image", "skep rollback web --revision 1");
+  }
+
+  @Test
+  void anUpdateThatWasRolledBackNamesItsError() {
+    Specs web = web("web:1").update(new UpdateConfig(1, 0, "rollback", 5_000_000_000L, 0, null));
+    deploy(web.build());
+    deploy(web.image("crash:1").build());
+    says("web", "was rolled back: task: non-zero exit (1)", "skep revisions web");
+  }
+
+  @Test
+  void canariesWaitForTheirPromotion() {
+    deploy(web("web:1").build());
+    deploy(web("web:2").build().withLabel(CanaryPolicy.LABEL, "1"));
+    says("shop", "promot", "skep promote web");
+  }
+
+  @Test
+  void aFailedJobIsRunAgainAndNotRolledBack() {
+    Specs job = Specs.job("web", 1, 1).restart("none", Duration.ZERO, 0, Duration.ZERO);
+    deploy(job.image("job:1").build());
+    deploy(job.image("jobfail:1").build());
+    says("web", "non-zero exit (3)", "docker service update --force web");
+    assertThat(why("web").next()).noneMatch(command -> command.contains("rollback"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node.labels.gpu == yes, docker node update --label-add gpu=yes NODE",
+    "node.hostname==n9, docker service update --constraint-rm node.hostname==n9 web"
+  })
+  void aConstraintIsMetOrRemoved(String constraint, String remedy) {
+    deploy(web("web:1").constraints(constraint).build());
+    allSay(constraint, remedy);
+  }
+
+  @Test
+  void aReservationThatFitsNowhereIsLowered() {
+    deploy(web("web:1").reserving(9_000_000_000L, 0).build());
+    allSay("insufficient resources", "docker service update --reserve-cpu");
+  }
+
+  @Test
+  void aDatabasePinnedToADeadNodeIsPromisedNoOther() {
+    deploy(pinned().mounting(Specs.volume("data")));
+    first.powerOff();
+    run(40);
+    allSay("waiting for n1 (down), which has volume data; no other node can take", START_N1);
+    says("n1", "heartbeat failure", START_N1);
+    run(300);
+    allSay("n1 is down", START_N1);
+    first.powerOn();
+    run(60);
+    for (String name : List.of("shop", "web", "web.1", "n1")) {
+      assertThat(why(name).next()).as(name).isEmpty();
+    }
+  }
+
+  @Test
+  void aDrainedNodeIsActivated() {
+    deploy(pinned().build());
+    swarm
+        .log()
+        .node(
+            first.id(), new NodeCommand.UpdateNode(Specs.node("drain", Map.of()), 1), swarm.user());
+    run(60);
+    allSay("n1 is drained", "docker node update --availability active n1");
+  }
+
+  @Test
+  void aSickNodeIsExamined() {
+    first.sickWith(NodeCondition.Type.DISK_FULL);
+    run(60);
+    says("n1", "disk full", "skep doctor  # on n1");
+    deploy(pinned().build());
+    allSay("disk full", "skep doctor  # on n1");
+  }
+
+  private static Specs web(String image) {
+    return Specs.replicated("web", 1).image(image);
+  }
+
+  private static Specs pinned() {
+    return web("web:1").constraints("node.hostname==n1");
+  }
+
+  private void deploy(ServiceSpec plain) {
+    ServiceSpec spec = plain.withLabel(StackSpec.NAMESPACE, "shop");
+    swarm
+        .log()
+        .service(
+            WEB,
+            swarm
+                .view()
+                .service(WEB)
+                .<ServiceCommand>map(
+                    old -> new ServiceCommand.UpdateService(spec, old.value().revision()))
+                .orElse(new ServiceCommand.CreateService(spec)),
+            swarm.user());
+    run(40);
+  }
+
+  private void run(int seconds) {
+    swarm.run(Duration.ofSeconds(seconds));
+  }
+
+  private void allSay(String cause, String remedy) {
+    List.of("shop", "web", "web.1").forEach(name -> says(name, cause, remedy));
+  }
+
+  private void says(String name, String cause, String remedy) {
+    Story story = why(name);
+    assertThat(story.report().reason()).as(name).containsOnlyOnce(cause);
+    assertThat(story.next()).as(name).last().asString().startsWith(remedy);
+  }
+
+  private Story why(String name) {
+    return new Asking(log(), swarm.clock().instant(), Sight.ALL).why(name);
+  }
+
+  private MemoryLog log() {
+    MemoryLog log = new MemoryLog();
+    swarm.log().log().forEach(event -> log.write(event.persistenceId(), event.recorded()));
+    return log;
+  }
+}
