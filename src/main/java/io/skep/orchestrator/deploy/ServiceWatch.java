@@ -99,12 +99,8 @@ final class ServiceWatch {
             ? status.message()
             : change.rolledBack();
     if (why != null) {
-      boolean hasError =
-          lastFailure()
-              .map(each -> each.value().status().explainedError())
-              .filter(why::contains)
-              .isPresent();
-      return Optional.of(is(State.FAILED, hasError ? why : why + lastError()));
+
+      return Optional.of(is(State.FAILED, withLastError(why)));
     }
     return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
         ? Optional.of(
@@ -360,6 +356,15 @@ final class ServiceWatch {
         .flatMap(each -> view.task(each.id()));
   }
 
+  private String withLastError(String words) {
+    boolean hasIt =
+        lastFailure()
+            .map(each -> each.value().status().explainedError())
+            .filter(words::contains)
+            .isPresent();
+    return hasIt ? words : words + lastError();
+  }
+
   private String lastError() {
     return lastFailure()
         .map(each -> each.value().status().explainedError())
@@ -374,7 +379,7 @@ final class ServiceWatch {
   private Readiness byLastFailure(State state, String detail) {
     return new Readiness(
         state,
-        detail + lastError(),
+        withLastError(detail),
         lastFailure().map(Versioned::index).orElseGet(this::latest),
         null);
   }
