@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Adds the last output of failed tasks to other answers. */
@@ -17,10 +16,6 @@ final class OutputLines {
   private static final String NO_RIGHT = "needs the right logs:service";
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
-
-  /** With these verdicts, the output of an earlier failure would mislead. */
-  private static final Set<String> OTHER_CAUSE =
-      Set.of("cannot-start", "unplaceable", "no-node", "node-silent", "rolled-back");
 
   private OutputLines() {}
 
@@ -89,13 +84,7 @@ final class OutputLines {
         .limit(hasFailed ? 1 : Long.MAX_VALUE)
         .flatMap(id -> tasks.valueStream().filter(task -> task.path("task").equals(id)))
         .findFirst()
-        .or(
-            () ->
-                tasks
-                    .valueStream()
-                    .filter(
-                        _ -> ofService && !OTHER_CAUSE.contains(story.at("/health/code").asText()))
-                    .findFirst());
+        .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
   }
 
   private static Instant time(JsonNode of) {
