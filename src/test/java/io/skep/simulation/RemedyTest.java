@@ -107,6 +107,7 @@ final class RemedyTest {
   void aFailedJobIsRunAgainAndNotRolledBack() {
     Specs job = Specs.job("web", 1, 1).restart("none", Duration.ZERO, 0, Duration.ZERO);
     deploy(job.image("job:1").build());
+    assertThat(why("web").report().reason()).isEqualTo("1 of 1 task completed");
     deploy(job.image("jobfail:1").build());
     says("web", "non-zero exit (3)", "docker service update --force web");
     assertThat(why("web").next()).noneMatch(command -> command.contains("rollback"));

@@ -67,15 +67,6 @@ final class WhyTest {
         .endsWith("it replaced #, running on " + name(lost), down(lost), CREATED);
   }
 
-  /** It once said "no task runs", as if something was wrong. */
-  @Test
-  void aJobSaysThatItHasCompleted() {
-    create(Specs.job("job", 2, 2).image(Images.GOOD_JOB));
-    swarm.run(Duration.ofSeconds(20));
-    assertThat(why("service", "job"))
-        .startsWith("service job:  it has completed: 2 of 2 tasks completed");
-  }
-
   /** A restore also demotes the old managers, and that was once given as the cause. */
   @Test
   void aTaskThatARestoreHasMovedNamesTheRestore() {

@@ -162,8 +162,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
     SlotStates slots = SlotStates.of(now, service);
     long all = slots.running() + slots.missing().size();
     String count = slots.running() + " of " + all + (all == 1 ? " task runs" : " tasks run");
-    String summary =
-        JobProgress.words(now, service, slots).orElse(all == 0 ? "no task runs" : count);
+    String summary = all == 0 ? "no task runs" : count;
     String task = "; " + subject + ": " + state + (reason.isEmpty() ? "" : ", " + reason);
     return new CauseReport(
         "service " + new DisplayNames(now).service(service),
