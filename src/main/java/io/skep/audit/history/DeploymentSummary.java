@@ -57,7 +57,7 @@ public final class DeploymentSummary {
               it.object()
                   + (it.problem() != null
                       ? " is given up: " + it.problem()
-                      : it.back() ? " is taken back" : " is done"));
+                      : it.back() ? " is rolled back" : " is done"));
       case DeploymentFailed it -> new EventSummary(by, subject, "", "failed: " + it.reason());
       case DeploymentAbandoned _ -> new EventSummary(by, subject, "stopped", "without a rollback");
       case DeploymentEnded it ->

@@ -66,7 +66,7 @@ final class ServiceJudge {
           new HealthVerdict(
               State.IDLE,
               "taken-back",
-              "a deployment was taken back, and the "
+              "a deployment was rolled back, and the "
                   + (job ? "job" : "service")
                   + " has not run since");
       return new ServiceHealth(rests, 0, 0, 0, time.next());

@@ -258,7 +258,7 @@ final class RecordedRoutesTest {
     worker.post("/containers/" + name + "/restart", "{}");
     awaitLog(List.of("container " + name), "--commands");
     manager.post("/containers/" + name + "/stop", "{}");
-    awaitLog(List.of("stopped: on"), "--service", "web");
+    awaitLog(List.of("stopped on"), "--service", "web");
     assertThat(manager.skep("why", "web.1").orThrow())
         .contains(System.getProperty("user.name") + " stopped the container of")
         .doesNotContain("restarted");

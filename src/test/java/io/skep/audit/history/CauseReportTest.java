@@ -11,6 +11,7 @@ import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.retention.HistoryArchived;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
@@ -40,6 +41,7 @@ import io.skep.testdata.Life;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Specs;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +232,34 @@ final class CauseReportTest {
     assertThat(story("node", "m1").because())
         .extracting(CauseReport.Line::text)
         .containsExactly("root updated node m1: role worker -> manager");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-60, asked to join on m1", "60, tried to join on m1"})
+  void aSlowJoinIsNoFailure(long secondsAfterJoin, String words) {
+    Instant joined = log.view().current().node(new NodeId("n1")).orElseThrow().value().createdAt();
+    long index =
+        log.write(
+            "request|r",
+            new RequestServed(
+                "join",
+                "swarm",
+                "",
+                "",
+                "",
+                "",
+                "",
+                List.of(),
+                "n1",
+                joined.plusSeconds(secondsAfterJoin),
+                503,
+                null),
+            COMMAND);
+    assertThat(
+            EventSummary.of(
+                    eventHistory.before(log.view(), index), eventHistory.get(index).orElseThrow())
+                .what())
+        .startsWith(words);
   }
 
   @Test
