@@ -103,7 +103,7 @@ public record CanaryProgress(
   public String words() {
     return "%s of %s %s healthy".formatted(healthy(), wanted, wanted == 1 ? "canary" : "canaries")
         + tasks.stream()
-            .flatMap(each -> Stream.ofNullable(each.task().status().err()))
+            .flatMap(each -> Stream.ofNullable(each.task().status().explainedError()))
             .findFirst()
             .map(error -> ": " + error)
             .orElse("");

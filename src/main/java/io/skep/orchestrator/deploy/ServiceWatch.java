@@ -100,7 +100,7 @@ final class ServiceWatch {
             : change.rolledBack();
     if (why != null) {
 
-      return Optional.of(is(State.FAILED, withLastError(why)));
+      return Optional.of(is(State.FAILED, with(why, lastError())));
     }
     return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
         ? Optional.of(
@@ -119,7 +119,7 @@ final class ServiceWatch {
     if (JobRuns.isUnderWay(view, id, now, limits)) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
-          "the job runs" + obstacle(),
+          with("the job runs", obstacle()),
           latest(),
           nextTimeout());
     }
@@ -164,7 +164,7 @@ final class ServiceWatch {
     if (!isPlanned || live.stream().anyMatch(task -> !task.isServing())) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
-          counts() + obstacle(),
+          with(counts(), obstacle()),
           latest(),
           nextTimeout());
     }
@@ -229,11 +229,12 @@ final class ServiceWatch {
             task ->
                 is(
                     State.FAILED,
-                    "a task is still %s after %d s%s"
-                        .formatted(
-                            isContainerStarting(task) ? "not healthy" : task.state(),
-                            deployment.spec().timeoutSeconds(),
-                            obstacle())));
+                    with(
+                        "a task is still %s after %d s"
+                            .formatted(
+                                isContainerStarting(task) ? "not healthy" : task.state(),
+                                deployment.spec().timeoutSeconds()),
+                        obstacle())));
   }
 
   private Stream<Task> starting() {
@@ -335,6 +336,11 @@ final class ServiceWatch {
             all);
   }
 
+  /** The words of canaries and of an update may have the error already. */
+  private static String with(String words, String error) {
+    return words.contains(error) ? words : words + " (" + error + ")";
+  }
+
   private String obstacle() {
     return wanted()
         .filter(task -> task.lacksNode() || VolumeWait.of(task).isPresent())
@@ -344,7 +350,7 @@ final class ServiceWatch {
                 wanted()
                     .filter(task -> task.status().isWaiting() || task.status().failsCheck())
                     .findFirst())
-        .map(task -> " (" + task.status().err() + ")")
+        .map(task -> task.status().err())
         .orElseGet(this::lastError);
   }
 
@@ -356,20 +362,8 @@ final class ServiceWatch {
         .flatMap(each -> view.task(each.id()));
   }
 
-  private String withLastError(String words) {
-    boolean hasIt =
-        lastFailure()
-            .map(each -> each.value().status().explainedError())
-            .filter(words::contains)
-            .isPresent();
-    return hasIt ? words : words + lastError();
-  }
-
   private String lastError() {
-    return lastFailure()
-        .map(each -> each.value().status().explainedError())
-        .map(error -> " (" + error + ")")
-        .orElse("");
+    return lastFailure().map(each -> each.value().status().explainedError()).orElse("");
   }
 
   private long latest() {
@@ -379,7 +373,7 @@ final class ServiceWatch {
   private Readiness byLastFailure(State state, String detail) {
     return new Readiness(
         state,
-        withLastError(detail),
+        with(detail, lastError()),
         lastFailure().map(Versioned::index).orElseGet(this::latest),
         null);
   }
