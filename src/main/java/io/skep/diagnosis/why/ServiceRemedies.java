@@ -131,7 +131,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   private Optional<List<String>> ofNode(Task task) {
     return NodeRemedies.ofFirst(
         inquiry,
-        Stream.ofNullable(task.nodeId())
+        Optional.ofNullable(task.nodeId()).stream()
             .filter(
                 node ->
                     !task.hasFailed(service().spec())
