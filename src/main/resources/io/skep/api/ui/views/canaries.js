@@ -3,16 +3,12 @@
 import { linkTo } from "../core/address.js";
 import { call } from "../core/api.js";
 import { clock, withoutDigest } from "../core/format.js";
+import { allows } from "../core/report.js";
 import { report } from "../core/state.js";
 import { html } from "../libraries.js";
 import { age, facts } from "../parts/controls.js";
 import { propose, proposeForService } from "../parts/proposal.js";
-import { allows } from "./service.js";
-import { taskList } from "./tasks.js";
-
-/** @type {(service: Service, task: Task) => boolean} */
-export const isCanary = ({ canaries }, { revision = 0 }) =>
-  !!canaries && revision > canaries.stableRevision;
+import { isCanary, taskList } from "./tasks.js";
 
 /** @param {Service} service */
 export function canaryPanel(service) {

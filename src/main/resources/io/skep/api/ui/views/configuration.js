@@ -3,12 +3,12 @@
 import { linkTo, resourceLink } from "../core/address.js";
 import { call, query } from "../core/api.js";
 import { bytes, cores, count, duration } from "../core/format.js";
+import { reportOf } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { changed, moment } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, pending, sign } from "../parts/controls.js";
 import { allResources } from "./resources.js";
-import { reportOf } from "./service.js";
 import { mountSource } from "./volumes.js";
 
 const inspections = resource((path) => call(path));

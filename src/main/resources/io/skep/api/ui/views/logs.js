@@ -5,12 +5,12 @@ import { address, linkWith, replace } from "../core/address.js";
 import { query, request } from "../core/api.js";
 import { ago, count } from "../core/format.js";
 import { compare } from "../core/overview.js";
+import { allows, reportOf } from "../core/report.js";
 import { changed, chosenService, report, state } from "../core/state.js";
 import { html, keyed } from "../libraries.js";
 import { search, select, serviceChooser } from "../parts/controls.js";
-import "../parts/pane.js";
-import { allows, reportOf } from "./service.js";
 import { shellButton, shellPanel } from "./shell.js";
+import "../parts/pane.js";
 
 const MOST_CHOICES = 200;
 let downloading = false;

@@ -4,6 +4,7 @@
 import { address, linkWith, matches, replace } from "../core/address.js";
 import { call, query } from "../core/api.js";
 import { clock } from "../core/format.js";
+import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { chosenService, report, state } from "../core/state.js";
 import { html } from "../libraries.js";
@@ -12,7 +13,6 @@ import { heading, search, serviceChooser } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
 import { proposeForService } from "../parts/proposal.js";
 import { heldNotices } from "./approvals.js";
-import { allows } from "./service.js";
 
 /** @typedef {{ revisions: Revision[], next?: number }} Page */
 

@@ -3,11 +3,11 @@
 import { linkTo } from "../core/address.js";
 import { call } from "../core/api.js";
 import { clock, duration } from "../core/format.js";
+import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { now, swarm } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
 import { pending, sign } from "../parts/controls.js";
-import { allows } from "./service.js";
 import { keptOutputs, lastLines } from "./story.js";
 
 /** @type {Record<Run["state"], HealthState>} */

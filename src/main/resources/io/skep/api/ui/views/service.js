@@ -1,10 +1,10 @@
 // The details of one service: its verdict, what can be done to it, and its tabs.
-/** @import { Service, ServiceReport } from "../types.js" */
+/** @import { Service } from "../types.js" */
 import { address, linkTo, linkWith } from "../core/address.js";
-import { call, query } from "../core/api.js";
+import { call } from "../core/api.js";
 import { capital, clock, withoutDigest } from "../core/format.js";
-import { resource } from "../core/resource.js";
-import { moment, report, state, swarm } from "../core/state.js";
+import { allows, reportOf } from "../core/report.js";
+import { report, state } from "../core/state.js";
 import { html } from "../libraries.js";
 import { heading, replicas, verdict } from "../parts/controls.js";
 import { proposeForService } from "../parts/proposal.js";
@@ -15,22 +15,6 @@ import { configuration, constraints } from "./configuration.js";
 import { runs } from "./runs.js";
 import { lastOutput, story } from "./story.js";
 import { tasks } from "./tasks.js";
-
-const reports = resource((path) => /** @type {Promise<ServiceReport>} */ (call(path)), 3000);
-
-/**
- * What the daemon says about a service beyond its row; undefined until that is loaded.
- * @param {Service} service
- */
-export const reportOf = ({ id }) =>
-  reports(`/skep/v1/services/${id}/health${query(moment())}`, swarm().index).value;
-
-/**
- * Whether the user may do something to a service. Nothing can be done in the past.
- * @param {Service} service
- * @param {"update" | "scale" | "logs" | "exec" | "history"} what
- */
-export const allows = (service, what) => !state.past && !!reportOf(service)?.may.includes(what);
 
 /** @param {Service} service */
 export function details(service) {

@@ -3,10 +3,10 @@
 import { linkTo } from "../core/address.js";
 import { call } from "../core/api.js";
 import { plain } from "../core/format.js";
+import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { html } from "../libraries.js";
 import { age, pending } from "../parts/controls.js";
-import { allows } from "./service.js";
 
 /** The lines of a task arrive shortly after its failure, without an event. */
 const OUTPUT_MILLIS = 3000;

@@ -2,15 +2,18 @@
 /** @import { HealthState, Service, Task } from "../types.js" */
 import { address, linkTo, linkWith, nodeLink } from "../core/address.js";
 import { compare } from "../core/overview.js";
+import { allows } from "../core/report.js";
 import { may } from "../core/session.js";
 import { html, repeat } from "../libraries.js";
 import { age, badge, sign } from "../parts/controls.js";
-import { isCanary } from "./canaries.js";
-import { allows } from "./service.js";
 import { keptOutputs, lastLines } from "./story.js";
 import { volumesOfTask } from "./volumes.js";
 
 const PAGE = 50;
+
+/** @type {(service: Service, task: Task) => boolean} */
+export const isCanary = ({ canaries }, { revision = 0 }) =>
+  !!canaries && revision > canaries.stableRevision;
 
 /**
  * The colour of a task's state.
