@@ -33,7 +33,9 @@ paths:
       summary: >-
         Lists the networks, secrets, configs and volumes that the client may read, with their users
       parameters:
+        - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/AsOfHeader" }
       responses:
         "200":
           description: the objects, by name

@@ -269,6 +269,10 @@ final class DashboardTest {
     browser.click("[data-service=shop_web]");
     browser.see("aside h2", "shop_web");
     browser.miss("[data-service=report], #restart");
+    browser.go("resources?at=" + index);
+    browser.see("#resources", "shop_default");
+    browser.go("services/shop_web?tab=configuration&at=" + index);
+    browser.see("#configuration", "LOG_LEVEL");
     browser.press("n");
     browser.see("#restart", "Restart");
     browser.see("#services", "report");
