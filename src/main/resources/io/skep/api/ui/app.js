@@ -5,7 +5,7 @@ import { follow, travel } from "./core/overview.js";
 import { authenticate, may, signIn } from "./core/session.js";
 import { isTroubled, state } from "./core/state.js";
 import { applyTheme } from "./core/theme.js";
-import { frame, signInPage } from "./frame.js";
+import { frame, revealTab, signInPage } from "./frame.js";
 import { onKey } from "./keys.js";
 import { render } from "./libraries.js";
 
@@ -20,6 +20,7 @@ function draw() {
     document.title = state.me && troubled ? `(${troubled}) ${place}` : place;
     const app = /** @type {HTMLElement} */ (document.getElementById("app"));
     render(state.me ? frame() : signInPage(), app);
+    revealTab();
   });
 }
 

@@ -21,16 +21,28 @@ const URGENT = {
 
 export const frame = () =>
   html` <header>
-      <a class="brand" href="#services">Skep</a>
+      <a class="brand wide" href="#services">Skep</a>
       <nav aria-label="Views">${offeredViews().map(tab)}</nav>
-      <span class="grow"></span>
-      <span class="dim who">${state.me?.subject}</span>
-      <button class="quiet wide" title="Keyboard shortcuts" @click=${showHelp}>Keys</button>
-      <button class="quiet" @click=${switchTheme}>Theme</button>
-      <button class="quiet" id="sign-out" @click=${signOut}>Sign out</button>
+      <button id="menu" class="quiet" popovertarget="account" aria-label="Account">⋯</button>
+      <div id="account" popover>
+        <span class="dim who">${state.me?.subject}</span>
+        <button class="quiet wide" title="Keyboard shortcuts" @click=${showHelp}>Keys</button>
+        <button class="quiet" @click=${switchTheme}>Theme</button>
+        <button class="quiet" id="sign-out" @click=${signOut}>Sign out</button>
+      </div>
     </header>
     ${notices()}
     <main class=${state.trouble ? "outdated" : ""}>${content()}</main>`;
+
+let revealed = "";
+
+/** Scrolls a narrow menu to the current view, once, so that the user can still scroll it. */
+export function revealTab() {
+  const current = document.querySelector("header [aria-current=page]");
+  const wanted = `${address.view} ${innerWidth} ${current?.parentElement?.scrollWidth}`;
+  if (wanted !== revealed) current?.scrollIntoView({ inline: "center", block: "nearest" });
+  revealed = wanted;
+}
 
 function content() {
   if (address.view === "approvals") return currentView().view();

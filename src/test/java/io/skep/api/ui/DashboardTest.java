@@ -220,8 +220,7 @@ final class DashboardTest {
   @Test
   void chartsShowTheUsageOfAServiceAndOfANode() {
     browser.go("services/shop_web?span=900");
-    browser.see(
-        "#usage", "Processor", "Memory", "limit 256 MiB a task", "shop_web.1", "shop_web.2");
+    browser.see("#usage", "CPU", "Memory", "limit 256 MiB a task", "shop_web.1", "shop_web.2");
     assertThat(browser.count("#usage canvas")).isEqualTo(2);
     browser.go("nodes?node=alpha&span=900");
     browser.see("#usage", "of 8 GiB", "shop_web");
@@ -370,6 +369,13 @@ final class DashboardTest {
       browser.see(words[1], words[2]);
       assertThat(browser.overflows()).as(place).isFalse();
     }
+    assertThat(browser.find("header").getRect().height).isLessThan(50);
+    browser.go("services/shop_web");
+    browser.see("#why", "shop_web");
+    assertThat(browser.find("#why").getRect().y).isLessThan(browser.find("#usage").getRect().y);
+    browser.click("#menu");
+    browser.see("#account", "adam", "Sign out");
+    browser.click("#menu");
   }
 
   @Test

@@ -1,4 +1,4 @@
-// The charts of processor and memory of a service or a node.
+// The charts of CPU and memory of a service or a node.
 /** @import { Quantity, Samples, Usage } from "../types.js" */
 /** @import { Drawing } from "./chart.js" */
 import { address, linkWith } from "../core/address.js";
@@ -60,7 +60,7 @@ export function usageCharts(kind, id) {
       value &&
       (value.memory.lines.length
         ? html`<div class="charts">
-            ${figure("Processor", "cpu", value, kind)} ${figure("Memory", "memory", value, kind)}
+            ${figure("CPU", "cpu", value, kind)} ${figure("Memory", "memory", value, kind)}
           </div>`
         : html`<p class="dim">Nothing was measured in this time.</p>`)
     }

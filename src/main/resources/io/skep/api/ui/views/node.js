@@ -71,7 +71,7 @@ const description = (node, { Spec, Description, Status, ManagerStatus }) =>
           .filter(Boolean)
           .join(", "),
     ],
-    ["Processor", `${cores(node.cpus ?? 0)}, of which ${cores(node.reservedCpus)} reserved`],
+    ["CPU", `${cores(node.cpus ?? 0)}, of which ${cores(node.reservedCpus)} reserved`],
     ["Memory", `${bytes(node.memory ?? 0)}, of which ${bytes(node.reservedMemory)} reserved`],
     ["Labels", Object.entries(Spec.Labels ?? {}).map((label) => label.join("="))],
     ["ID", node.id],

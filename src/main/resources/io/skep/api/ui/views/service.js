@@ -44,7 +44,7 @@ export function details(service) {
 const overview = (service) =>
   state.past
     ? tasks(service)
-    : html`${lastOutput(service)} ${usageCharts("services", service.id)} ${story(service)}`;
+    : html`${lastOutput(service)} ${story(service)} ${usageCharts("services", service.id)}`;
 
 /** @param {Service} service */
 function actions(service) {
