@@ -172,11 +172,11 @@ final class ConsoleTest {
     Files.writeString(
         folder.resolve("stack.yaml"),
         """
-    version: "3.9"
-    services: {app: {image: busybox, secrets: [word], deploy: {replicas: 0, labels: [team=a]}}}
-    networks: {default: {labels: [team=a]}}
-    secrets: {word: {file: stack.yaml, labels: [team=a]}}
-    """);
+        version: "3.9"
+        services: {app: {image: busybox, secrets: [word], deploy: {replicas: 0, labels: [team=a]}}}
+        networks: {default: {labels: [team=a]}}
+        secrets: {word: {file: stack.yaml, labels: [team=a]}}
+        """);
     shell(
             alice
                 + "docker stack deploy -c stack.yaml own; docker stack deploy -c stack.yaml own; docker stack rm own")
@@ -226,7 +226,7 @@ final class ConsoleTest {
       browser.press("5");
       browser.see("#revisions", "env DB db -> bd");
       browser.press("jj");
-      browser.click("#return");
+      browser.click(".roll-back");
       browser.see("dialog", "env DB bd -> db", "start slot 1");
       browser.click("#apply");
       browser.press("1");

@@ -2,6 +2,7 @@ package io.skep.api.ui;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.api.access.ServiceAbilities;
 import io.skep.api.gate.Gate;
@@ -13,6 +14,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.RollbackTarget;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
@@ -78,6 +80,12 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
                     .put("nodes", each.nodes()));
     ServiceAbilities.of(view, spec, rights.apply(request.principal()))
         .forEach(json.putArray("may")::add);
+    if (health.verdict().isTroubled()) {
+      Rights own = rights.apply(request.principal());
+      RollbackTarget.of(gate.manager().history().readFor(request), view, found.id())
+          .filter(target -> own.allow(Overview.read(Kind.SERVICE, target.spec().labels())))
+          .ifPresent(target -> json.put("rollbackTo", target.number()));
+    }
     addProcess(json, Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec));
     return json;
   }

@@ -79,6 +79,9 @@ components:
           items: { type: string }
           description: >-
             what the client may do to the service, such as update, scale, logs, exec or history
+        rollbackTo:
+          type: integer
+          description: after a failed update, the last revision that was rolled out completely
         env: { type: array, items: { $ref: "#/components/schemas/Variable" } }
         command:
           type: array

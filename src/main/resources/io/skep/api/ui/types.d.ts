@@ -95,6 +95,7 @@ export interface ServiceReport {
   nodes: number;
   constraints: { constraint: string; nodes: number }[];
   may: string[];
+  rollbackTo?: number;
   env: { name: string; value: string; masked: boolean }[];
   command: string[];
 }
@@ -228,7 +229,8 @@ export interface Revision {
   approver?: string;
   superseded?: boolean;
   sameAs?: number;
-  updateStatus?: { State: string };
+  spec: unknown;
+  updateStatus?: { State: string; Message?: string };
   folded?: { firstRevision: number; firstTime?: string };
 }
 

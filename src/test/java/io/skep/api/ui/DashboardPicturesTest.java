@@ -106,7 +106,7 @@ final class DashboardPicturesTest {
     browser.go("revisions/shop_checkout?revision=1");
     browser.run("localStorage.token = arguments[0]; location.reload()", token);
     browser.see(".who", "alice");
-    browser.click("#return");
+    browser.click(".roll-back");
     browser.click("#apply");
     browser.click("dialog a");
     browser.run(

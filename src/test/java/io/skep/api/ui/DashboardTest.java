@@ -175,6 +175,25 @@ final class DashboardTest {
   }
 
   @Test
+  void afterTwoFailedUpdatesOneButtonRollsBackToWhatRan() {
+    swarm.service("zoo_api", "postgres:17", ",'Env':['TOKEN=hunter2']", "", ShopSwarm.replicas(1));
+    browser.see("[data-service=zoo_api]", "1/1");
+    browser.go("revisions/zoo_api?revision=1");
+    for (String image : List.of("postgres:71", "postgres:77")) {
+      swarm.update("zoo_api", spec -> spec.replaceAll("postgres:\\d+", image));
+      browser.see("#revisions .row", image, "paused");
+    }
+    assertThat(browser.find("aside").getText()).contains("postgres:17").doesNotContain("hunter2");
+    browser.go("services/zoo_api");
+    browser.click(".roll-back.primary");
+    browser.see("dialog", "to revision 1", "postgres:77 -> postgres:17");
+    browser.click("#apply");
+    browser.see("[data-service=zoo_api]", "1/1");
+    browser.miss(".roll-back");
+    swarm.root().skep("api", "DELETE", "/services/zoo_api").orThrow();
+  }
+
+  @Test
   void aNumberTypedForOneServiceDoesNotReachAnother() {
     browser.go("services/monitoring_prometheus");
     browser.click("[name=replicas]");
@@ -187,7 +206,7 @@ final class DashboardTest {
     browser.click("#apply");
     browser.see("[data-service=monitoring_grafana]", "2/2");
     browser.go("revisions/monitoring_grafana?revision=1");
-    browser.click("#return");
+    browser.click(".roll-back");
     browser.see("dialog", "replicas 2 -> 1");
     browser.click("#apply");
     browser.see("#revisions .row", "replicas 2 -> 1");
@@ -362,7 +381,7 @@ final class DashboardTest {
             "nodes #nodes monitoring_prometheus",
             "nodes?node=alpha aside Engine",
             "logs/report #log wrote",
-            "revisions/shop_web?revision=1 aside present",
+            "revisions/shop_web?revision=1 aside shop/web:4.2",
             "resources #resources shop_default")) {
       String[] words = place.split(" ");
       browser.go(words[0]);

@@ -56,7 +56,7 @@ const decision = (service, { ready, revision }) =>
     >
       Promote…
     </button>
-    <button id="take-back" @click=${() => takeBack(service).catch(report)}>Take back…</button>
+    <button id="take-back" @click=${() => rollBack(service).catch(report)}>Roll back…</button>
   </div>`;
 
 /** @type {(service: Service, revision: number) => Promise<void>} */
@@ -72,11 +72,11 @@ const promote = ({ id, name, image }, revision) =>
   );
 
 /** @param {Service} service */
-async function takeBack({ id, name }) {
+async function rollBack({ id, name }) {
   const { Spec, Version } = await call(`/services/${id}`);
   await proposeForService({
-    title: `Take back the canaries of ${name}`,
-    yes: "Take back",
+    title: `Roll back the canaries of ${name}`,
+    yes: "Roll back",
     object: id,
     path: `/services/${id}/update?version=${Version.Index}&rollback=previous`,
     json: Spec,

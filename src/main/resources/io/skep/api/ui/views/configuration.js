@@ -21,30 +21,62 @@ export function configuration(service) {
   const loaded = inspections(`/services/${service.id}${query(moment())}`, service.revision);
   if (!loaded.value) return pending(loaded);
   const { Spec: spec, Endpoint: endpoint } = loaded.value;
-  const template = spec.TaskTemplate;
-  const container = template.ContainerSpec ?? {};
-  const { stack } = service;
   return html`<div id="configuration">
-    ${facts([
-      ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
-      ["Image", container.Image],
-      ["Command", reportOf(service)?.command.join(" ")],
-      ["User", container.User],
-      ["Ports", (endpoint?.Ports ?? spec.EndpointSpec?.Ports)?.map(port)],
-      ["Mounts", container.Mounts?.map(mount)],
-      ["Networks", (template.Networks ?? spec.Networks)?.map(network)],
-      ["Secrets", container.Secrets?.map(file("secrets", "SecretName"))],
-      ["Configs", container.Configs?.map(file("configs", "ConfigName"))],
-      ["Reserves", amounts(template.Resources?.Reservations)],
-      ["Limits", amounts(template.Resources?.Limits)],
-      ["Constraints", template.Placement?.Constraints?.length ? constraints(service) : ""],
-      ["Most on a node", template.Placement?.MaxReplicas || ""],
-      ["Restarts", template.RestartPolicy && restarts(template.RestartPolicy)],
-      ["Updates", spec.UpdateConfig && updates(spec.UpdateConfig)],
-      ["Labels", Object.entries(spec.Labels ?? {}).map((label) => label.join("="))],
-    ])}
+    ${specFacts(spec, {
+      stack: service.stack,
+      command: reportOf(service)?.command,
+      ports: endpoint?.Ports,
+      placement: constraints(service),
+    })}
     ${variables(service, loaded.value)}
   </div>`;
+}
+
+/**
+ * The spec of a revision. It comes unmasked, so its command and variables stay closed at first.
+ * @param {any} spec
+ */
+export function revisionSpec(spec) {
+  const { Command, Args, Env } = spec.TaskTemplate.ContainerSpec ?? {};
+  const lines = [[Command ?? [], Args ?? []].flat().join(" "), ...(Env ?? [])].filter(Boolean);
+  return html`${specFacts(spec, {})}
+  ${
+    lines.length
+      ? html`<details>
+          <summary>Command and variables, with credentials</summary>
+          <pre>${lines.join("\n")}</pre>
+        </details>`
+      : ""
+  }`;
+}
+
+/**
+ * @param {any} spec
+ * @param {{ stack?: string, command?: string[], ports?: unknown[], placement?: unknown }} known
+ *   what the daemon adds for the current spec
+ */
+function specFacts(spec, { stack, command, ports, placement }) {
+  const template = spec.TaskTemplate;
+  const container = template.ContainerSpec ?? {};
+  return facts([
+    ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
+    ["Image", container.Image],
+    ["Replicas", spec.Mode?.Replicated?.Replicas],
+    ["Command", command?.join(" ")],
+    ["User", container.User],
+    ["Ports", (ports ?? spec.EndpointSpec?.Ports)?.map(port)],
+    ["Mounts", container.Mounts?.map(mount)],
+    ["Networks", (template.Networks ?? spec.Networks)?.map(network)],
+    ["Secrets", container.Secrets?.map(file("secrets", "SecretName"))],
+    ["Configs", container.Configs?.map(file("configs", "ConfigName"))],
+    ["Reserves", amounts(template.Resources?.Reservations)],
+    ["Limits", amounts(template.Resources?.Limits)],
+    ["Constraints", placement ?? template.Placement?.Constraints],
+    ["Most on a node", template.Placement?.MaxReplicas || ""],
+    ["Restarts", template.RestartPolicy && restarts(template.RestartPolicy)],
+    ["Updates", spec.UpdateConfig && updates(spec.UpdateConfig)],
+    ["Labels", Object.entries(spec.Labels ?? {}).map((label) => label.join("="))],
+  ]);
 }
 
 /**

@@ -6,13 +6,14 @@ import { call, query } from "../core/api.js";
 import { clock } from "../core/format.js";
 import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
-import { chosenService, report, state } from "../core/state.js";
-import { html } from "../libraries.js";
+import { chosenService, state } from "../core/state.js";
+import { html, keyed } from "../libraries.js";
 import { differences } from "../parts/changes.js";
-import { heading, search, serviceChooser } from "../parts/controls.js";
+import { badge, heading, search, serviceChooser } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
-import { proposeForService } from "../parts/proposal.js";
+import { offeredRollback, rollbackButton } from "../parts/rollback.js";
 import { heldNotices } from "./approvals.js";
+import { revisionSpec } from "./configuration.js";
 
 /** @typedef {{ revisions: Revision[], next?: number }} Page */
 
@@ -72,7 +73,7 @@ const row = (each) =>
     <div class="line">
       <b>${each.folded && `${each.folded.firstRevision}–`}${each.revision}</b>
       <span class="grow">${each.changed}</span>
-      <span class="dim spare">${rollout(each)}</span>
+      ${hasFailed(each) ? failure(each) : html`<span class="dim spare">${rollout(each)}</span>`}
     </div>
     <div class="dim">${whenAndWho(each)}</div>
   </a>`;
@@ -101,36 +102,25 @@ function pager({ next, revisions }) {
 const details = (service, each) =>
   html`<aside>
     ${heading(`Revision ${each.revision}`, linkWith({ revision: null }), whenAndWho(each))}
+    ${
+      hasFailed(each)
+        ? html`<p class="verdict failing">${failure(each)} ${each.updateStatus?.Message}</p>`
+        : ""
+    }
     ${heldNotices(service.id)}
     <div class="bar">
       ${
         each.revision === service.revision
-          ? html`<span class="dim">This is the present revision.</span>`
+          ? html`${offeredRollback(service)}<span class="dim">This is the current revision.</span>`
           : allows(service, "update")
-            ? html`<button id="return" @click=${() => goBack(service, each.revision).catch(report)}>
-                Return to it…
-              </button>`
+            ? rollbackButton(service, each.revision)
             : ""
       }
     </div>
     ${differences(each.differences.map((change) => change.text))}
-    <p class="dim">${each.cause}</p>
+    <h3>Configuration</h3>
+    ${keyed(`${service.id} ${each.revision}`, revisionSpec(each.spec))}
   </aside>`;
-
-/**
- * @param {Service} service
- * @param {number} revision
- */
-async function goBack({ id, name }, revision) {
-  const { Version } = await call(`/services/${id}`);
-  await proposeForService({
-    title: `Return ${name} to revision ${revision}`,
-    yes: "Return",
-    object: id,
-    path: `/skep/v1/services/${id}/rollback?revision=${revision}&version=${Version.Index}`,
-    json: {},
-  });
-}
 
 /**
  * A failed revision keeps the state in which its rollback began.
@@ -141,3 +131,9 @@ function rollout({ superseded, sameAs, updateStatus }) {
   const state = updateStatus?.State ?? "";
   return state === "rollback_started" && !sameAs ? "rolled back" : state.replace("_", " ");
 }
+
+/** @param {Revision} revision */
+const hasFailed = (revision) => /paused|rolled back/.test(rollout(revision));
+
+/** @param {Revision} revision */
+const failure = (revision) => badge({ state: "failing" }, rollout(revision));

@@ -8,6 +8,7 @@ import { report, state } from "../core/state.js";
 import { html } from "../libraries.js";
 import { heading, replicas, verdict } from "../parts/controls.js";
 import { proposeForService } from "../parts/proposal.js";
+import { offeredRollback } from "../parts/rollback.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
 import { canaryPanel } from "./canaries.js";
@@ -62,6 +63,7 @@ function actions(service) {
     }).catch(report);
   };
   return html`<form class="bar" @submit=${scale}>
+    ${offeredRollback(service)}
     ${
       allows(service, "logs")
         ? html`<a class="button" href=${linkTo("logs", service.name)}>Logs</a>`
