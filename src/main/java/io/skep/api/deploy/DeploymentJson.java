@@ -10,6 +10,7 @@ import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.ImageStep;
+import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.limit.Limits;
@@ -40,6 +41,15 @@ final class DeploymentJson {
             .put("principal", origin.principal().toString())
             .put("by", new DisplayNames(view).who(origin.principal()))
             .put("startedAt", origin.time().toString());
+    List<ServiceStep> changed =
+        deployment.changes().services().stream().filter(ServiceStep::changes).toList();
+    json.putObject("progress")
+        .put(
+            "done",
+            changed.stream()
+                .filter(it -> deployment.finished(it.name(), false).isPresent())
+                .count())
+        .put("total", changed.size());
     if (deployment.state().hasEnded()) {
       json.put("endedAt", deployment.updatedAt().toString());
     }
@@ -97,6 +107,7 @@ final class DeploymentJson {
   /** Returns a deployment with the progress of each service. */
   static ObjectNode whole(SwarmView view, FoundDeployment found, Instant now, Limits limits) {
     ObjectNode json = brief(view, found.id(), found.value());
+    found.value().labels().forEach(json.putObject("labels")::put);
     ArrayNode services = json.putArray("services");
     for (Progress each : Progress.of(view, found.id(), found.value(), now, limits)) {
       services

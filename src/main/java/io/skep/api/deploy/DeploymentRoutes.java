@@ -7,6 +7,7 @@ import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
 import io.skep.api.inventory.ImageQuestions;
 import io.skep.api.output.OutputRoutes;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Lists, shows and cancels deployments. */
 public final class DeploymentRoutes {
@@ -48,13 +50,13 @@ public final class DeploymentRoutes {
   public Router.Builder addTo(Router.Builder routes) {
     new OutputRoutes(gate, reader).addTo(routes, PATH + "/{id}/output", this::culprit);
     return routes
-        .get(PATH, gate.reading(this::list))
-        .get(PATH + "/{id}", gate.reading(this::inspect))
+        .get(PATH, gate.reading(gate.ofView(this::list)))
+        .get(PATH + "/{id}", gate.reading(gate.ofView(this::inspect)))
         .post(PATH + "/{id}/cancel", gate.leading(this::cancel));
   }
 
-  private CompletionStage<ApiResponse> list(ApiRequest request) {
-    SwarmView view = gate.manager().view().current();
+  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+    SwarmView view = source.get();
     Deployments all = view.shared().deployments();
     Sight sight = Sights.of(request);
     String stack = request.query().text("stack");
@@ -76,13 +78,16 @@ public final class DeploymentRoutes {
         gate.manager().history(), view, Sights.of(request), request.variable("id"));
   }
 
-  private CompletionStage<ApiResponse> inspect(ApiRequest request) {
+  private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.manager();
-    SwarmView view = swarm.view().current();
+    SwarmView view = source.get();
+    boolean asksNodes =
+        !Gate.takesStale(request.headers())
+            && AsOf.of(request.query(), request.headers()).isEmpty();
     return CompletableFuture.supplyAsync(() -> find(view, request), reader)
         .thenCompose(
             found ->
-                (ImageSteps.open(found.value()).isEmpty() || Gate.takesStale(request.headers())
+                (ImageSteps.open(found.value()).isEmpty() || !asksNodes
                         ? CompletableFuture.completedStage(List.<ImageQuestions.Transfer>of())
                         : new ImageQuestions(swarm, request.principal()).transfers())
                     .thenApplyAsync(
@@ -91,7 +96,7 @@ public final class DeploymentRoutes {
                                 200,
                                 DeploymentJson.withImages(
                                     DeploymentJson.whole(
-                                        view, found, request.receivedAt(), swarm.limits()),
+                                        view, found, gate.time(request, view), swarm.limits()),
                                     view,
                                     found.value(),
                                     transfers)),

@@ -8,6 +8,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.message.Headers;
 import io.skep.state.SwarmView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +81,20 @@ public final class Gate {
         AsOf.of(request.query(), request.headers())
             .map(moment -> ofPast(handler, request, moment))
             .orElseGet(() -> handler.handle(request, () -> manager().view().current()));
+  }
+
+  /** Returns the time that the client asks about, at which the view is judged. */
+  public Instant time(ApiRequest request, SwarmView view) {
+    AsOf moment = AsOf.of(request.query(), request.headers()).orElse(null);
+    if (moment instanceof AsOf.Time(Instant time)) {
+      return time;
+    }
+    return moment == null
+        ? request.receivedAt()
+        : manager().history().after(view.index() - 1, 1).stream()
+            .map(event -> event.recorded().meta().time())
+            .findFirst()
+            .orElse(request.receivedAt());
   }
 
   /**

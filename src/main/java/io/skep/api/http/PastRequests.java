@@ -32,6 +32,8 @@ final class PastRequests {
               "/volumes",
               "/volumes/{name}",
               "/skep/v1/volumes",
+              "/skep/v1/deployments/{id}",
+              "/skep/v1/deployments",
               "/skep/v1/services/{id}/health",
               "/skep/v1/resources",
               "/skep/v1/services/{id}/revisions",

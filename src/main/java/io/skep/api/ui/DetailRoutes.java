@@ -60,8 +60,7 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));
     ServiceSpec spec = found.value().spec();
-    ServiceHealth health =
-        ServiceHealth.of(view, found.id(), OverviewRoute.time(gate, request, view));
+    ServiceHealth health = ServiceHealth.of(view, found.id(), gate.time(request, view));
     ConstraintMatches matches = ConstraintMatches.of(view, spec.taskTemplate());
     ObjectNode json =
         Json.object()

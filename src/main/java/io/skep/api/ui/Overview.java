@@ -11,12 +11,14 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.DeploymentId;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.stack.StackSpec;
 import io.skep.scheduler.NodeReservations;
 import io.skep.state.CanaryProgress;
+import io.skep.state.FailedDeployments;
 import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -72,7 +75,8 @@ record Overview(
     }
   }
 
-  record Judged(Basis basis, Service service, ServiceHealth health, Row row) {}
+  record Judged(
+      Basis basis, Service service, ServiceHealth health, @Nullable DeploymentId failed, Row row) {}
 
   /** Returns the overview of the same view or a later one. */
   Overview next(SwarmView now, Instant time) {
@@ -87,6 +91,7 @@ record Overview(
                     new Basis(node.index(), 0, 0).with(now, now.tasksOn(id)),
                     read(Kind.NODE, node.value().spec().labels()),
                     () -> OverviewRows.node(node.value(), NodeReservations.of(now, id))));
+    Map<ServiceId, DeploymentId> failed = FailedDeployments.byService(now);
     long ofNodes = now.nodes().values().stream().mapToLong(Versioned::index).max().orElse(0);
     now.services()
         .forEach(
@@ -94,7 +99,7 @@ record Overview(
               Basis basis =
                   new Basis(Math.max(service.index(), ofNodes), 0, now.nodes().size())
                       .with(now, now.tasksOf(id));
-              Judged each = judge(now, id, basis, time);
+              Judged each = judge(now, id, basis, failed.get(id), time);
               services.put(id.value(), each);
               next.put(id.value(), each.row());
               for (TaskId taskId : now.tasksOf(id)) {
@@ -125,9 +130,13 @@ record Overview(
         () -> OverviewRows.task(now, task.value()));
   }
 
-  private Judged judge(SwarmView now, ServiceId id, Basis basis, Instant time) {
+  private Judged judge(
+      SwarmView now, ServiceId id, Basis basis, @Nullable DeploymentId failed, Instant time) {
     Judged old = judged.get(id.value());
-    if (old != null && old.basis().equals(basis) && time.isBefore(old.health().until())) {
+    if (old != null
+        && old.basis().equals(basis)
+        && Objects.equals(old.failed(), failed)
+        && time.isBefore(old.health().until())) {
       return old;
     }
     Service service = now.service(id).orElseThrow().value();
@@ -135,9 +144,16 @@ record Overview(
     ObjectNode row = OverviewRows.service(service, health).put("id", id.value());
     CanaryProgress.of(now, id)
         .ifPresent(progress -> row.set("canaries", OverviewRows.canaries(progress)));
+    if (failed != null) {
+      row.put("failedDeployment", failed.value());
+    }
     String json = row.toString();
     return new Judged(
-        basis, service, health, new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
+        basis,
+        service,
+        health,
+        failed,
+        new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
   }
 
   /** When a verdict may change without an event; {@link Instant#MAX} if never. */

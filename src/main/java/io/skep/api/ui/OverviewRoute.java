@@ -102,21 +102,7 @@ public final class OverviewRoute {
   }
 
   private String whole(ApiRequest request, SwarmView view, Rights rights) {
-    return Overview.EMPTY.next(view, time(gate, request, view)).after(Overview.EMPTY, rights, null);
-  }
-
-  /** Returns the time that the client asks about, at which the view is judged. */
-  static Instant time(Gate gate, ApiRequest request, SwarmView view) {
-    AsOf moment = AsOf.of(request.query(), request.headers()).orElse(null);
-    if (moment instanceof AsOf.Time(Instant time)) {
-      return time;
-    }
-    return moment == null
-        ? request.receivedAt()
-        : gate.manager().history().after(view.index() - 1, 1).stream()
-            .map(event -> event.recorded().meta().time())
-            .findFirst()
-            .orElse(request.receivedAt());
+    return Overview.EMPTY.next(view, gate.time(request, view)).after(Overview.EMPTY, rights, null);
   }
 
   private static ByteString message(String json) {

@@ -32,7 +32,9 @@ paths:
       summary: Lists the latest deployments, the newest first
       parameters:
         - { name: stack, in: query, schema: { type: string }, description: only of this stack }
+        - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/AsOfHeader" }
       responses:
         "200":
           description: the deployments, without their services
@@ -46,7 +48,9 @@ paths:
       summary: Returns a deployment with the progress of each service
       parameters:
         - { $ref: "#/components/parameters/Deployment" }
+        - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/AsOfHeader" }
       responses:
         "200":
           description: the deployment
@@ -260,6 +264,16 @@ components:
         endedAt: { type: string, format: date-time }
         reason: { type: string, description: why it has failed }
         failedService: { type: string }
+        progress:
+          type: object
+          required: [done, total]
+          properties:
+            done: { type: integer, description: the services that it has rolled out }
+            total: { type: integer, description: the services that it changes }
+        labels:
+          type: object
+          additionalProperties: { type: string }
+          description: those that all its services have; not in the list
         services: { type: array, items: { $ref: "#/components/schemas/DeployedService" } }
         problems: { type: array, items: { type: string }, description: what it has given up on }
         images:

@@ -93,6 +93,9 @@ components:
         replicas: { type: integer }
         nextRun: { type: integer, description: in milliseconds since the epoch }
         update: { type: string, description: the state of its last update }
+        failedDeployment:
+          type: string
+          description: the latest deployment of its stack, if that has failed at this service
         canaries: { $ref: "#/components/schemas/Canaries" }
         message: { type: [string, "null"] }
         health: { $ref: "#/components/schemas/Verdict" }

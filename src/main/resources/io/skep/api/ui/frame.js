@@ -6,7 +6,7 @@ import { isTroubled, state, update } from "./core/state.js";
 import { switchTheme } from "./core/theme.js";
 import { html } from "./libraries.js";
 import { showHelp } from "./parts/help.js";
-import { VIEWS, currentView, offeredViews } from "./views/all.js";
+import { VIEWS, currentView, keyOf, offeredViews } from "./views/all.js";
 import { waitingApprovals } from "./views/approvals.js";
 
 /**
@@ -60,7 +60,7 @@ function tab(name) {
   const counted = URGENT[name]?.().length;
   return html`<a
     href=${linkTo(name, address.service)}
-    title="Key ${Object.keys(VIEWS).indexOf(name) + 1}"
+    title="Key ${keyOf(name)}"
     aria-current=${VIEWS[name] === currentView() && "page"}
     >${capital(name)}${counted ? html`<span class="counter ${name}">${counted}</span>` : ""}</a
   >`;

@@ -1,8 +1,8 @@
 // The keyboard shortcuts.
 import { address, linkTo, linkWith, replace } from "./core/address.js";
-import { VIEWS, currentView, offeredViews } from "./views/all.js";
-import { showHelp } from "./parts/help.js";
 import { switchTheme } from "./core/theme.js";
+import { showHelp } from "./parts/help.js";
+import { currentView, keyOf, offeredViews } from "./views/all.js";
 
 /** @param {string} selector */
 const find = (selector) => /** @type {HTMLElement | null} */ (document.querySelector(selector));
@@ -38,8 +38,8 @@ export function onKey(event) {
     if (key === "Escape" || (key === "Enter" && target.type === "search")) target.blur();
     return;
   }
-  const view = Object.keys(VIEWS)[Number(key) - 1];
-  if (offeredViews().includes(view)) {
+  const view = offeredViews().find((name) => keyOf(name) === key);
+  if (view) {
     history.pushState(null, "");
     replace(linkTo(view, address.service));
   } else if (Object.hasOwn(ACTIONS, key)) ACTIONS[key]();

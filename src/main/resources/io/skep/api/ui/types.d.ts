@@ -7,6 +7,7 @@ export interface Verdict {
   state: HealthState;
   /** 0 is the worst. */
   rank: number;
+  code: string;
   reason: string;
   task?: string;
 }
@@ -54,6 +55,7 @@ export interface Service {
   nextRun?: number;
   update?: string;
   canaries?: Canaries;
+  failedDeployment?: string;
   health: Verdict;
   /** Added by the page, the newest first. */
   tasks: Task[];
@@ -240,6 +242,55 @@ export interface Plan {
   seconds: number;
   moves: { action: string; slot: number; name?: string; warning?: string; canary?: boolean }[];
   tasks: { slot: number; error?: string }[];
+}
+
+export interface Deployment {
+  id: string;
+  stack: string;
+  state: "running" | "rolling_back" | "succeeded" | "rolled_back" | "failed";
+  message: string;
+  commit: string;
+  by: string;
+  approver?: string;
+  undoes?: string;
+  startedAt: string;
+  endedAt?: string;
+  reason?: string;
+  failedService?: string;
+  /** Missing if a leader of an earlier release has answered. */
+  progress?: { done: number; total: number };
+}
+
+export interface DeploymentStep {
+  name: string;
+  action: string;
+  state: string;
+  detail: string;
+}
+
+export interface WholeDeployment extends Deployment {
+  labels?: Record<string, string>;
+  services: DeploymentStep[];
+  images?: { name: string; state: string }[];
+  problems: string[];
+  keptVolumes?: string[];
+}
+
+export interface DeploymentPlan {
+  plan: string;
+  changes: boolean;
+  whole: boolean;
+  needsApproval?: boolean;
+  refusals: string[];
+  warnings?: string[];
+  objects: { action: string; kind: string; name: string }[];
+  services: {
+    name: string;
+    action: string;
+    differences: Change[];
+    moves: Plan["moves"];
+    pending: Plan["tasks"];
+  }[];
 }
 
 export interface Approval {

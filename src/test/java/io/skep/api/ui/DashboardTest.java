@@ -194,6 +194,59 @@ final class DashboardTest {
   }
 
   @Test
+  void deploymentsAreFollowedCancelledAndUndone() {
+    String first = swarm.deployed("blog", 1, "<b>First</b>", 0);
+    String failed = swarm.deployed("blog", 2, "Add tags", 1, "ERROR no table <i>tags</i>");
+    browser.see("[data-service=blog_migrate] .amount", "failed");
+    browser.miss("[data-service=blog_migrate] .idle");
+    browser.click("[data-service=blog_migrate]");
+    browser.click("#failed-deployment a");
+    browser.see("aside", "Add tags", "rolled back", "4f2a9c2", "ERROR no table <i>tags</i>");
+    browser.see("#deployments", "<b>First</b>", "succeeded");
+    browser.miss("#undo, #stop");
+
+    String place = "deployments?deployment=" + swarm.deploy("blog", 3, "Again");
+    browser.go(place);
+    browser.see("aside", "0 of 2 services done", "for blog_migrate");
+    String running = swarm.root().get("/skep/v1/overview").get("index").asText();
+    browser.click("#stop");
+    browser.find("#reason").sendKeys("too slow");
+    browser.click("#apply");
+    browser.see("aside .verdict", "rolled back", "cancelled by adam", "too slow");
+    browser.go(place + "&at=" + running);
+    browser.see("aside .verdict", "running");
+    browser.miss("#stop");
+
+    browser.go("deployments?deployment=" + failed);
+    signIn("vera", swarm.tokenOf("vera", "viewer"));
+    browser.see("#steps", "blog_migrate", "failed");
+    browser.go("deployments?deployment=" + first);
+    browser.see("aside", "<b>First</b>");
+    browser.miss("#undo");
+    assertNothingWasRefused();
+    undoAsATeamWithApproval(first);
+  }
+
+  private static void undoAsATeamWithApproval(String deployment) {
+    String own = ":com.docker.stack.namespace=blog";
+    swarm
+        .root()
+        .skep("access", "role", "blog", "read,create,update,delete,use:service,network" + own)
+        .orThrow();
+    swarm.root().skep("access", "protect", "delete:service" + own).orThrow();
+    signIn("bea", swarm.tokenOf("bea", "blog"));
+    browser.click("#undo");
+    browser.see("dialog", "blog_api", "remove", "will have to approve");
+    browser.click("#apply");
+    browser.see("dialog", "A second person must approve this");
+    String id = browser.find("dialog a").getDomAttribute("href").replaceAll(".*=", "");
+    browser.click("#cancel");
+    swarm.root().skep("access", "approve", id).orThrow();
+    browser.click("#finish");
+    browser.see("aside", "Undoes", deployment, "bea", "Approved by", "succeeded");
+  }
+
+  @Test
   void aNumberTypedForOneServiceDoesNotReachAnother() {
     browser.go("services/monitoring_prometheus");
     browser.click("[name=replicas]");
@@ -361,6 +414,12 @@ final class DashboardTest {
     browser.see("#events", "monitoring_");
     browser.press("6");
     browser.see("#resources", "No networks");
+    browser.press("d");
+    browser.see("#deployments", "No deployments");
+    assertNothingWasRefused();
+  }
+
+  private static void assertNothingWasRefused() {
     assertThat(
             browser.run(
                 "return performance.getEntriesByType('resource').filter(each => each.responseStatus == 403).map(each => each.name)"))

@@ -111,6 +111,29 @@ final class ShopSwarm implements AutoCloseable {
                 .formatted(name, labels(name.split("_")[0]), rest, task, image, container));
   }
 
+  /** Deploys a server that waits for the job STACK_migrate, and returns the deployment's ID. */
+  String deploy(String stack, int version, String message) {
+    String body =
+        """
+        {'message':'%1$s','commit':'4f2a9c%2$d','readAs':'stack','compose':{'services':{
+         'migrate':{'image':'shop/report:1.3','environment':{'SCHEMA':'%2$d'},
+          'deploy':{'mode':'replicated-job','restart_policy':{'condition':'none'}}},
+         'api':{'image':'shop/web:4.2','environment':{'SCHEMA':'%2$d'},
+          'deploy':{'update_config':{'monitor':'100ms'},'rollback_config':{'monitor':'100ms'}},
+          'depends_on':{'migrate':{'condition':'service_completed_successfully'}}}}}}
+        """
+            .formatted(message, version);
+    return root().post("/skep/v1/stacks/" + stack + "/deploy", body).get("id").asText();
+  }
+
+  /** Deploys, lets the job end like this, and waits for the outcome. */
+  String deployed(String stack, int version, String message, int code, String... lines) {
+    String id = deploy(stack, version, message);
+    end(stack + "_migrate", code, lines);
+    await().atMost(SOON).until(() -> root().get("/skep/v1/deployments/" + id).has("endedAt"));
+    return id;
+  }
+
   /** Changes the JSON of a service's spec. */
   void update(String name, UnaryOperator<String> edit) {
     JsonNode service = root().get("/services/" + name);

@@ -38,6 +38,9 @@ export const linkWith = (parameters, service = address.service) =>
 /** @param {string} id that of a node, whose name need not be unique */
 export const nodeLink = (id) => linkTo("nodes", "", { node: id });
 
+/** @param {string} id */
+export const deploymentLink = (id) => linkTo("deployments", "", { deployment: id });
+
 /**
  * @param {string} kind
  * @param {string} name

@@ -1,5 +1,5 @@
 // Keeps the swarm up to date from the overview's stream, and loads past ones.
-/** @import { Row, Stacks, Swarm, Verdict } from "../types.js" */
+/** @import { Row, Service, Stacks, Swarm, Verdict } from "../types.js" */
 import { linkWith, replace } from "./address.js";
 import { call, pause, request, statusOf, wordsOf } from "./api.js";
 import { eventAt } from "./events.js";
@@ -18,6 +18,15 @@ export const { compare } = new Intl.Collator("en", { numeric: true });
 export const worstFirst = (a, b) => a.health.rank - b.health.rank || compare(a.name, b.name);
 
 /**
+ * A job does not run again after a rollback, and "idle" would hide that it was the cause.
+ * @type {(service: Service) => Verdict}
+ */
+const healthOf = ({ health, failedDeployment }) =>
+  failedDeployment && health.state === "idle"
+    ? { ...health, state: "degraded", rank: 1, reason: "it failed in the last deployment" }
+    : health;
+
+/**
  * Gives services and nodes their tasks, and puts those first that need attention.
  * @param {number} index
  * @param {Row[]} rows
@@ -31,7 +40,7 @@ function arrange(index, rows, stacks) {
   const ofNode = Map.groupBy(placed, (task) => task.node);
   const services = rows
     .filter((row) => row.kind === "service")
-    .map((row) => ({ ...row, tasks: ofService.get(row.id) ?? [] }))
+    .map((row) => ({ ...row, health: healthOf(row), tasks: ofService.get(row.id) ?? [] }))
     .sort(worstFirst);
   const nodes = rows
     .filter((row) => row.kind === "node")

@@ -1,5 +1,5 @@
 // What a change does to a spec and to the tasks.
-/** @import { Plan } from "../types.js" */
+/** @import { DeploymentPlan, Plan } from "../types.js" */
 import { count, duration } from "../core/format.js";
 import { html } from "../libraries.js";
 
@@ -12,7 +12,7 @@ export const differences = (changes) =>
     ${changes.map((text) => html`<li>${text}</li>`)}
   </ul>`;
 
-/** @param {Plan} plan */
+/** @param {Pick<Plan, "moves" | "tasks">} plan */
 export function steps({ moves, tasks }) {
   const waiting = tasks.filter((task) => task.error);
   const slot = (/** @type {number} */ number) => (number ? `slot ${number}` : "the task");
@@ -49,3 +49,21 @@ export const servicePlan = (plan) =>
       }
     </h3>
     ${steps(plan)}`;
+
+/** @param {DeploymentPlan} plan */
+export const deploymentPlan = (plan) => [
+  plan.refusals.map((text) => html`<p class="verdict failing">${text}</p>`),
+  plan.warnings?.map((text) => html`<p class="verdict degraded">${text}</p>`),
+  plan.needsApproval ? html`<p>A second person will have to approve this.</p>` : "",
+  plan.changes || plan.refusals.length ? "" : html`<p>There is nothing to change.</p>`,
+  plan.services
+    .filter(({ action }) => action !== "keep")
+    .map(
+      (each) =>
+        html`<h3>${each.name} <span class="dim">${each.action}</span></h3>
+          ${differences(each.differences.map(({ text }) => text))}
+          ${steps({ moves: each.moves, tasks: each.pending })}`,
+    ),
+  differences(plan.objects.map(({ action, kind, name }) => `${action} ${kind} ${name}`)),
+  plan.whole || plan.refusals.length ? "" : html`<p class="dim">The preview is incomplete.</p>`,
+];

@@ -74,8 +74,18 @@ export const verdict = ({ state, reason }) =>
   html`<p class="verdict ${state}">${badge({ state })} ${reason}</p>`;
 
 /** @param {Service} service */
-export const replicas = ({ job, completed, running, desired }) =>
-  job ? `${completed ?? 0}/${desired} done` : `${running}/${desired}`;
+export function replicas({ job, completed, running, desired, failedDeployment }) {
+  if (!desired && failedDeployment) return "failed";
+  if (!job) return `${running}/${desired}`;
+  return desired ? `${completed ?? 0}/${desired} done` : "not run";
+}
+
+/**
+ * A bar that is filled to a share of 1.
+ * @type {(share: number, look?: string) => unknown}
+ */
+export const gauge = (share, look = "changing") =>
+  html`<span class="gauge ${look}"><i style="width: ${Math.min(100, 100 * share || 0)}%"></i></span>`;
 
 /** @param {number | string} time */
 export const age = (time) => html`<time class="dim" title=${clock(time)}>${ago(time)}</time>`;

@@ -6,9 +6,10 @@ import { html, keyed, render } from "../libraries.js";
  * @param {string} title
  * @param {unknown} content
  * @param {string} [yes] the text of the button that agrees; without it, there is nothing to decide
+ * @param {string} no
  * @returns {Promise<boolean>}
  */
-export function ask(title, content, yes) {
+export function ask(title, content, yes, no = yes ? "Cancel" : "Close") {
   const dialog = /** @type {HTMLDialogElement} */ (document.querySelector("dialog"));
   return new Promise((resolve) => {
     /** @param {boolean} agreed */
@@ -19,7 +20,7 @@ export function ask(title, content, yes) {
     const page = html` <h2 id="question">${title}</h2>
       <div class="content">${content}</div>
       <div class="bar">
-        <button id="cancel" autofocus @click=${answer(false)}>${yes ? "Cancel" : "Close"}</button>
+        <button id="cancel" autofocus @click=${answer(false)}>${no}</button>
         ${yes && html`<button id="apply" class="primary" @click=${answer(true)}>${yes}</button>`}
       </div>`;
     dialog.oncancel = answer(false);

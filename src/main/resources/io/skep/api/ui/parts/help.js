@@ -5,6 +5,7 @@ import { ask } from "./dialog.js";
 
 const KEYS = [
   ["1 to 7", "Services, timeline, nodes, logs, revisions, resources, approvals"],
+  ["d", "Deployments"],
   ["/", "Search"],
   ["j, k", "The next or the previous entry"],
   ["h, l", "The previous or the next tab of a service"],

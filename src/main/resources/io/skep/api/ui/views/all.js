@@ -1,8 +1,9 @@
-// The views, in the order of their keys, and who is offered which.
+// The views, in the order of the menu, and who is offered which.
 /** @import { View } from "../types.js" */
 import { address } from "../core/address.js";
 import { may } from "../core/session.js";
 import * as approvals from "./approvals.js";
+import * as deployments from "./deployments.js";
 import * as logs from "./logs.js";
 import * as nodes from "./nodes.js";
 import * as resources from "./resources.js";
@@ -11,7 +12,19 @@ import * as services from "./services.js";
 import * as timeline from "./timeline.js";
 
 /** @type {Record<string, View>} */
-export const VIEWS = { services, timeline, nodes, logs, revisions, resources, approvals };
+export const VIEWS = {
+  services,
+  deployments,
+  timeline,
+  nodes,
+  logs,
+  revisions,
+  resources,
+  approvals,
+};
+
+/** @param {string} view */
+export const keyOf = (view) => "1d234567"[Object.keys(VIEWS).indexOf(view)];
 
 /** @type {Record<string, [verb: string, kind: string]>} */
 const NEEDS = {

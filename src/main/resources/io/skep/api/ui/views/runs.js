@@ -25,7 +25,8 @@ export function runs(service) {
   return html`<div id="runs">
     ${pending(loaded)} ${loaded.value?.length === 0 ? html`<p class="dim">No runs.</p>` : ""}
     ${repeat(
-      loaded.value ?? [],
+      // A rollback of a deployment makes a revision that does not run.
+      (loaded.value ?? []).filter((run) => run.wanted || run.state !== "completed"),
       (run) => run.revision,
       (run) => row(service, run),
     )}

@@ -1,6 +1,6 @@
 // The details of one service: its verdict, what can be done to it, and its tabs.
 /** @import { Service } from "../types.js" */
-import { address, linkTo, linkWith } from "../core/address.js";
+import { address, deploymentLink, linkTo, linkWith } from "../core/address.js";
 import { call } from "../core/api.js";
 import { capital, clock, withoutDigest } from "../core/format.js";
 import { allows, reportOf } from "../core/report.js";
@@ -23,11 +23,17 @@ export function details(service) {
   const tabs = { overview, ...(service.job && !state.past && { runs }), tasks, configuration };
   const asked = address.parameters.tab ?? "";
   const chosen = Object.hasOwn(tabs, asked) ? asked : "overview";
-  const { name, image, mode, health, nextRun } = service;
+  const { name, image, mode, health, nextRun, failedDeployment } = service;
   const beside = `${replicas(service)} · ${mode} · ${withoutDigest(image)}`;
   const unmet = reportOf(service)?.constraints.some((each) => each.nodes === 0);
   return html`<aside>
     ${heading(name, linkWith({ tab: null }, ""), beside)} ${verdict(health)}
+    ${
+      failedDeployment &&
+      html`<p id="failed-deployment">
+        <a href=${deploymentLink(failedDeployment)}>Show the deployment that failed here</a>
+      </p>`
+    }
     ${unmet ? html`<div id="unmet">${constraints(service)}</div>` : ""}
     ${nextRun && html`<p id="next-run">Scheduled: next run ${clock(nextRun)}</p>`}
     ${heldNotices(service.id)} ${canaryPanel(service)} ${actions(service)}

@@ -36,7 +36,8 @@ function rows() {
   );
   /** @type {Stack[]} */
   const stacks = [...Map.groupBy(shown, (each) => each.stack ?? "")].map(([name, services]) => {
-    const health = swarm().stacks[name]?.health ?? services[0].health;
+    const [worst, whole] = [services[0].health, swarm().stacks[name]?.health];
+    const health = whole && whole.rank <= worst.rank ? whole : worst;
     return { kind: "stack", id: `stack ${name}`, name, health, services };
   });
   stacks.sort((a, b) => a.health.rank - b.health.rank || +!a.name - +!b.name || worstFirst(a, b));

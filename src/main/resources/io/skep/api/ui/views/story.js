@@ -9,7 +9,7 @@ import { html } from "../libraries.js";
 import { age, pending } from "../parts/controls.js";
 
 /** The lines of a task arrive shortly after its failure, without an event. */
-const OUTPUT_MILLIS = 3000;
+export const OUTPUT_MILLIS = 3000;
 const SHORT_LINES = 6;
 
 const stories = resource(
@@ -54,7 +54,7 @@ export function keptOutputs(service, anyway = false) {
 
 /** @param {Service} service */
 export function lastOutput(service) {
-  const [output] = keptOutputs(service);
+  const [output] = keptOutputs(service, !!service.failedDeployment);
   if (!output || service.health.state === "healthy") return "";
   const task = service.tasks.find((each) => each.id === output.task);
   return html`<div id="output">
