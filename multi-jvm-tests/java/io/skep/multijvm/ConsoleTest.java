@@ -256,6 +256,7 @@ final class ConsoleTest {
     browser.see("#app", "as it was", "0 services");
     browser.press("n3");
     browser.see("#nodes", "node2", "web × 1");
+    browser.see("[data-node=node2] .meters", "Load", "Memory", "Disk");
     browser.click(".tile[href$=web]");
     browser.see("main", "on 1 of them");
     browser.click("#rebalance");

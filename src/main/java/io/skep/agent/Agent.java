@@ -128,6 +128,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             transfers,
             moves,
             usage,
+            hostCheck,
             networks,
             migration);
     this.fence = new AssignmentFence(context, calls, store);

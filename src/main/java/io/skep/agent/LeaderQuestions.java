@@ -34,6 +34,7 @@ record LeaderQuestions(
     NodeTransfers transfers,
     @Nullable VolumeMoves moves,
     UsageSampler usage,
+    HostCheck host,
     ContainerNetworks networks,
     Path migration) {
 
@@ -49,6 +50,7 @@ record LeaderQuestions(
           case AgentQuestion.MountVolume asked -> mount(asked);
           case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
+          case AgentQuestion.ReadLoad _ -> calls.free(host::load);
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case AgentQuestion.ChangeContainer order -> steps.change(order);

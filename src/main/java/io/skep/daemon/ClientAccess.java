@@ -26,6 +26,7 @@ import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
 import io.skep.api.ui.RunsRoute;
 import io.skep.api.ui.UiRoutes;
+import io.skep.api.usage.HostsRoute;
 import io.skep.api.usage.UsageQuestions;
 import io.skep.api.usage.UsageRoutes;
 import io.skep.audit.record.RequestLog;
@@ -110,6 +111,7 @@ final class ClientAccess {
     new RunsRoute(gate, threads).addTo(routes);
     Duration interval = UsageSettings.of(settings.all()).interval();
     new UsageRoutes(gate, usage(gate, host), identities::rights, interval, threads).addTo(routes);
+    new HostsRoute(gate, usage(gate, host), identities::rights, threads).addTo(routes);
     new UiRoutes(
             gate,
             sessions,

@@ -71,6 +71,8 @@ public enum Feature {
   /** Earlier nodes would look for the image in a registry. */
   IMAGE_SENDING(4, "an image that is pinned by its ID", "it goes by its name, and is not sent"),
   ARCHIVE(4, "the archive of old history", "no history is archived or removed if one is set"),
+  /** An earlier leader could not pass the question on. */
+  HOST_LOAD(4, "a node's load, memory and disk", "the dashboard does not show them"),
   MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
 
   private final int format;

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.PortRoutes.class, name = "port-routes"),
   @JsonSubTypes.Type(value = HostReport.class, name = "host"),
   @JsonSubTypes.Type(value = UsageReport.class, name = "usage"),
+  @JsonSubTypes.Type(value = HostLoad.class, name = "load"),
   @JsonSubTypes.Type(value = AgentAnswer.Found.class, name = "inventory"),
   @JsonSubTypes.Type(value = AgentAnswer.Done.class, name = "done"),
   @JsonSubTypes.Type(value = AgentAnswer.ContainerChanged.class, name = "container"),
@@ -52,6 +53,7 @@ public sealed interface AgentAnswer
         AgentAnswer.Surveyed,
         AgentAnswer.VolumesChanged,
         AgentAnswer.Transferred,
+        HostLoad,
         HostReport,
         UsageReport {
   /** The node could not do what it was asked, for this reason. */

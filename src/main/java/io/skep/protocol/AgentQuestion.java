@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.ReadPort.class, name = "read-port"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadHost.class, name = "read-host"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
+  @JsonSubTypes.Type(value = AgentQuestion.ReadLoad.class, name = "read-load"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadOutput.class, name = "read-output"),
   @JsonSubTypes.Type(value = AgentQuestion.PullImage.class, name = "pull-image"),
   @JsonSubTypes.Type(value = AgentQuestion.FindImages.class, name = "find-images"),
@@ -301,6 +302,9 @@ public sealed interface AgentQuestion {
       points = Math.clamp(points, 1, 1000);
     }
   }
+
+  /** How busy and how full is the host? Only asked in a swarm of format 4. */
+  record ReadLoad() implements AgentQuestion {}
 
   /** The address of another node, and the UDP port to which it sends. */
   record Sender(String address, int port) {}

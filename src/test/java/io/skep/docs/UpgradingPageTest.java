@@ -42,6 +42,7 @@ final class UpgradingPageTest {
 
   private static String page(Feature feature) {
     return switch (feature) {
+      case HOST_LOAD -> "../dashboard.md";
       case ARCHIVE -> "../history.md#limit-the-size-of-the-history";
       case SUBSCRIPTIONS -> "../monitoring.md#send-events-to-a-webhook";
       case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "../networking.md";

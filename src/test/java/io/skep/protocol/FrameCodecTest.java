@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.Tasks;
 import io.skep.model.TaskId;
+import io.skep.model.image.DiskUse;
 import io.skep.model.inventory.BoundPort;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.Inventory;
@@ -86,6 +87,10 @@ final class FrameCodecTest {
                 null)),
         new Frame.Ask(8, new AgentQuestion.TryPaths(2, List.of("n1"), List.of())),
         new Frame.Ask(9, new AgentQuestion.ClosePaths(2)),
+        new Frame.Ask(9, new AgentQuestion.ReadLoad()),
+        new Frame.Answer(
+            9,
+            new HostLoad(List.of(0.5), 1, 2, List.of(new HostLoad.Disk("/d", new DiskUse(3, 4))))),
         new Frame.Ask(9, new AgentQuestion.FinishMigration()),
         new Frame.Answer(9, new AgentAnswer.Done()),
         new Frame.Ask(9, new AgentQuestion.ChangeContainer("c1", 7, true, false, "no", false)),

@@ -80,6 +80,7 @@ final class ReleasesTest {
       assertThat(written(daemon))
           .contains("service-rolled-back/1")
           .isSubsetOf(release.lines("events.txt"));
+      assertThat(daemon.get("/skep/v1/hosts").at("/0/missing").asText()).contains("upgrade");
       daemon.skep("upgrade", "finish").orThrow();
       assertThat(daemon.skep("log", "--commands", "--json").out())
           .containsPattern("\"principal\":\"user:.* POST /skep/v1/upgrade/finish");

@@ -32,6 +32,7 @@ final class PastRequests {
               "/volumes",
               "/volumes/{name}",
               "/skep/v1/volumes",
+              "/skep/v1/hosts",
               "/skep/v1/deployments/{id}",
               "/skep/v1/deployments",
               "/skep/v1/services/{id}/health",

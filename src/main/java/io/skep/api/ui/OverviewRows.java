@@ -17,6 +17,7 @@ import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Resources;
 import io.skep.model.stack.StackSpec;
@@ -34,8 +35,13 @@ final class OverviewRows {
   static ObjectNode node(Node node, NodeReservations reserved) {
     NodeDescription said = node.description();
     ManagerStatus manages = node.managerStatus();
-    return sized("node", said == null ? null : said.resources())
-        .put("name", ObjectLookup.hostname(node))
+    ObjectNode row = sized("node", said == null ? null : said.resources());
+    for (NodeCondition each : node.conditions()) {
+      ObjectNode json = row.withArrayProperty("conditions").addObject();
+      json.put("summary", each.summary()).put("message", each.message());
+      Optional.ofNullable(each.since()).ifPresent(time -> json.put("since", time.toEpochMilli()));
+    }
+    return row.put("name", ObjectLookup.hostname(node))
         .put("role", manages != null && manages.leader() ? "leader" : node.spec().role())
         .put("availability", node.spec().availability())
         .put("state", node.status().state())

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Asks nodes what their tasks have used. Any manager may; the leader has the sessions. */
+/** Asks nodes what they and their tasks have used. Any manager may; the leader has the sessions. */
 public final class UsageQuestions {
   private static final String PATH = InternalRequest.PREFIX + "usage";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -49,7 +49,7 @@ public final class UsageQuestions {
   }
 
   /** Never fails: a node without a report has an {@link AgentAnswer.Unable}. */
-  CompletionStage<Answers> ask(List<NodeId> nodes, AgentQuestion.ReadUsage question) {
+  CompletionStage<Answers> ask(List<NodeId> nodes, AgentQuestion question) {
     return InternalRequest.ask(
             gate,
             Principal.system("usage"),
@@ -91,8 +91,9 @@ public final class UsageQuestions {
     if (node == null || node.isDown()) {
       return unable(node == null ? "it was removed" : "it is down");
     }
-    return !node.release().supports(Feature.USAGE)
-        ? unable("it runs Skep " + node.release().version() + ", which measures nothing")
+    Feature needed = question instanceof AgentQuestion.ReadLoad ? Feature.HOST_LOAD : Feature.USAGE;
+    return !node.release().supports(needed)
+        ? unable("it runs Skep " + node.release().version() + ", which does not measure this")
         : agents
             .get()
             .ask(id, question, PATIENCE)

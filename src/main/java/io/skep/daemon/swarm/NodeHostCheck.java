@@ -1,10 +1,15 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.HostCheck;
+import io.skep.agent.usage.HostMeter;
+import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.model.spec.node.NodeCondition;
+import io.skep.protocol.AgentAnswer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Checks the host for the agent, and keeps why that refuses its leader, for {@code docker info}.
@@ -12,9 +17,19 @@ import java.util.function.Supplier;
 final class NodeHostCheck implements HostCheck {
   private final Supplier<List<NodeCondition>> conditions;
   private volatile Optional<NodeCondition> refusal = Optional.empty();
+  private final Supplier<ExaminedNode> node;
+  private final HostMeter meter = new HostMeter(Path.of("/proc"));
 
-  NodeHostCheck(Supplier<List<NodeCondition>> conditions) {
+  NodeHostCheck(Supplier<List<NodeCondition>> conditions, Supplier<ExaminedNode> node) {
     this.conditions = conditions;
+    this.node = node;
+  }
+
+  @Override
+  public AgentAnswer load() throws InterruptedException {
+    ExaminedNode own = node.get();
+    return meter.read(
+        Stream.concat(own.engineDirectories().stream(), Stream.of(own.dataDirectory())).toList());
   }
 
   @Override

@@ -53,7 +53,7 @@ public final class SwarmNode implements AutoCloseable {
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
   private final CertifiedEngine certified;
-  private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions);
+  private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions, this::examined);
   private final NodeContext context;
   private final CompletableFuture<Void> founded;
   private final NodeDependencies daemon;

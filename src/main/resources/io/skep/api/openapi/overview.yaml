@@ -41,8 +41,51 @@ paths:
           description: the objects, by name
           content: { application/json: { schema: { $ref: "#/components/schemas/UsedResources" } } }
         "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/hosts:
+    get:
+      operationId: listHosts
+      tags: [Services and tasks]
+      summary: Lists the load, memory and disks of the nodes that the client may read
+      parameters:
+        - { $ref: "#/components/parameters/AsOf" }
+        - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/AsOfHeader" }
+      responses:
+        "200":
+          description: the nodes, of which at most 1,000 are measured, and none for the past
+          content:
+            application/json:
+              schema: { type: array, items: { $ref: "#/components/schemas/HostLoad" } }
 components:
   schemas:
+    HostLoad:
+      type: object
+      description: Sizes are in bytes.
+      required: [id]
+      properties:
+        id: { type: string, description: that of the node }
+        missing: { type: string, description: why it has no figures }
+        downSince: { type: integer, description: in milliseconds since the epoch }
+        load:
+          type: array
+          items: { type: number, format: double }
+          description: the load averages of 1, 5 and 15 minutes
+        memory:
+          type: object
+          required: [used, total]
+          properties:
+            used: { type: integer, description: without caches that the kernel can drop }
+            total: { type: integer }
+        disks:
+          type: array
+          description: the file systems of the engine's and the daemon's directories
+          items:
+            type: object
+            required: [path, used, available]
+            properties:
+              path: { type: string }
+              used: { type: integer }
+              available: { type: integer }
     Overview:
       type: object
       required: [index, whole, rows]
@@ -148,6 +191,16 @@ components:
         tasks: { type: integer }
         reservedCpus: { type: number, format: double }
         reservedMemory: { type: integer }
+        conditions:
+          type: array
+          description: what it cannot do, the most serious first; missing if it has none
+          items:
+            type: object
+            required: [summary, message]
+            properties:
+              summary: { type: string }
+              message: { type: string }
+              since: { type: integer, description: in milliseconds since the epoch }
     StackRow:
       type: object
       required: [services, health]

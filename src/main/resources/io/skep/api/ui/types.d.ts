@@ -17,6 +17,7 @@ export interface Task {
   id: string;
   name: string;
   service: string;
+  slot: number;
   node: string;
   host: string;
   image: string;
@@ -77,6 +78,19 @@ export interface Node {
   health: Verdict;
   /** Added by the page: the readable tasks that are meant to run here. */
   placed: Task[];
+  /** Added by the page: those that are no longer meant to, and whose end it has not reported. */
+  leaving: Task[];
+  message: string | null;
+  conditions?: { summary: string; message: string; since?: number }[];
+}
+
+export interface Host {
+  id: string;
+  missing?: string;
+  downSince?: number;
+  load?: number[];
+  memory?: { used: number; total: number };
+  disks?: { path: string; used: number; available: number }[];
 }
 
 export type Row = Task | Service | Node;

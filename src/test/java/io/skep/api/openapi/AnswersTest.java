@@ -47,7 +47,8 @@ final class AnswersTest {
                       'Preferences':[{'Spread':{'SpreadDescriptor':'node.labels.zone'}}]},
          'Resources':{'Limits':{'MemoryBytes':9000000},'Reservations':{'NanoCPUs':1000000}},
          'ContainerSpec':{'Image':'a:1','Env':['PASSWORD=x','TIMEOUT=30'],
-           'Mounts':[{'Type':'volume','Source':'data','Target':'/data'}]}}}""";
+           'Mounts':[{'Type':'volume','Source':'data','Target':'/data'}]}}}\
+      """;
 
   private final Contract contract = new Contract();
 
@@ -247,7 +248,8 @@ final class AnswersTest {
         """
         {'Name':'nightly','Mode':{'ReplicatedJob':{}},'Labels':{'io.skep.cron':'0 3 * * *'},
          'TaskTemplate':{'ContainerSpec':{'Image':'a:1'},
-                         'Placement':{'Constraints':['node.labels.gpu==yes']}}}""");
+                         'Placement':{'Constraints':['node.labels.gpu==yes']}}}\
+        """);
     api.post(
         "/services/create", "{'Name':'broken','TaskTemplate':{'ContainerSpec':{'Image':'none'}}}");
     until(() -> api.get("/tasks").findValuesAsText("State").contains("rejected"));
@@ -264,6 +266,7 @@ final class AnswersTest {
     api.get(SKEP + "/services/web/lines?download=true");
     api.get(SKEP + "/services/nightly/runs");
     api.get(SKEP + "/resources");
+    api.get(SKEP + "/hosts");
     api.send("GET", SKEP + "/health", "");
     api.delete(SKEP + "/services/broken/output");
     api.delete("/services/broken");

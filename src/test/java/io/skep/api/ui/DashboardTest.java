@@ -318,6 +318,7 @@ final class DashboardTest {
     browser.see("[data-node=alpha]", "leader", "shop_web × 2", "1 core unreserved");
     browser.press("j");
     browser.see("aside", "28.2.2", "shop_db.1");
+    browser.see("aside .meters", "Load", "on 4 cores", "Memory", "Disk", "free in /");
     browser.click("#drain");
     browser.see("dialog", "Drain alpha", "shop_db", "will wait", "stop slot 1");
     browser.click("#cancel");

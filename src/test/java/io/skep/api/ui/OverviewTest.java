@@ -33,16 +33,19 @@ final class OverviewTest {
       {'Name':'web','Labels':{'com.docker.stack.namespace':'shop','team':'a'},
        'TaskTemplate':{'Placement':{'Constraints':['node.labels.gpu==yes']},
         'ContainerSpec':{'Image':'a:1','Env':['DB_PASSWORD=hunter2'],
-         'Mounts':[{'Type':'volume','Source':'data','Target':'/data'}]}}}""";
+         'Mounts':[{'Type':'volume','Source':'data','Target':'/data'}]}}}\
+      """;
   private static final String DB =
       """
       {'Name':'db','Labels':{'com.docker.stack.namespace':'shop'},'Mode':{'Global':{}},
        'TaskTemplate':{'ContainerSpec':{'Image':'a:1'},
-        'Resources':{'Reservations':{'MemoryBytes':8388608}}}}""";
+        'Resources':{'Reservations':{'MemoryBytes':8388608}}}}\
+      """;
   private static final String JOB =
       """
       {'Name':'job','Mode':{'ReplicatedJob':{}},'TaskTemplate':{'ForceUpdate':%d,
-       'ContainerSpec':{'Image':'a:1'},'Placement':{'Constraints':['node.hostname==none']}}}""";
+       'ContainerSpec':{'Image':'a:1'},'Placement':{'Constraints':['node.hostname==none']}}}\
+      """;
 
   @TempDir Path folder;
 
@@ -82,6 +85,7 @@ final class OverviewTest {
       assertThat(resources.at("/volumes/0/users").findValuesAsText("name")).containsExactly("web");
       assertThat(resources.at("/volumes/0/name").asText()).isEqualTo("data");
       usageIsPartial(follower);
+      assertThat(follower.get("/skep/v1/hosts").findValues("load")).hasSize(2);
       runsAreKept(follower);
       eachPortIsOpened(follower);
     }

@@ -12,6 +12,9 @@ const LONGEST_SILENCE = 25_000;
 const NO_CONNECTION =
   "no connection to the manager. If its daemon was restarted, run “skep ui” again.";
 
+/** The last states that a node reports of a task. */
+const ENDS = ["complete", "shutdown", "failed", "rejected", "remove"];
+
 export const { compare } = new Intl.Collator("en", { numeric: true });
 
 /** @type {(a: { name: string, health: Verdict }, b: { name: string, health: Verdict }) => number} */
@@ -38,13 +41,19 @@ function arrange(index, rows, stacks) {
   const ofService = Map.groupBy(tasks, (task) => task.service);
   const placed = tasks.filter((task) => task.wanted);
   const ofNode = Map.groupBy(placed, (task) => task.node);
+  const unwanted = tasks.filter((task) => !task.wanted && !ENDS.includes(task.state));
+  const leaving = Map.groupBy(unwanted, (task) => task.node);
   const services = rows
     .filter((row) => row.kind === "service")
     .map((row) => ({ ...row, health: healthOf(row), tasks: ofService.get(row.id) ?? [] }))
     .sort(worstFirst);
   const nodes = rows
     .filter((row) => row.kind === "node")
-    .map((row) => ({ ...row, placed: ofNode.get(row.id) ?? [] }))
+    .map((row) => ({
+      ...row,
+      placed: ofNode.get(row.id) ?? [],
+      leaving: leaving.get(row.id) ?? [],
+    }))
     .sort(worstFirst);
   const serviceById = new Map(services.map((each) => [each.id, each]));
   return { index, services, nodes, stacks, serviceById };

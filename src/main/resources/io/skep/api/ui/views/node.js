@@ -2,13 +2,14 @@
 /** @import { Node, Plan, Task } from "../types.js" */
 import { linkTo, linkWith } from "../core/address.js";
 import { call, query } from "../core/api.js";
-import { bytes, cores, count } from "../core/format.js";
+import { bytes, clock, cores, count } from "../core/format.js";
 import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { moment, report, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { steps } from "../parts/changes.js";
 import { age, facts, heading, pending, verdict } from "../parts/controls.js";
+import { briefReason, isDown, meters } from "../parts/host.js";
 import { propose } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
@@ -30,10 +31,10 @@ export function details(node) {
   const loaded = inspections(`/nodes/${node.id}${query(moment())}`, swarm().index);
   const changeable =
     !state.past && loaded.value && may("update", "node", loaded.value.Spec.Labels ?? {});
-  const hidden = node.tasks - node.placed.length;
   return html`<aside>
     ${heading(node.name, linkWith({ node: null }), `${node.role} · ${node.availability}`)}
-    ${verdict(node.health)} ${heldNotices(node.id)}
+    ${verdict({ ...node.health, reason: briefReason(node) })} ${conditions(node)}
+    ${heldNotices(node.id)}
     <div class="bar">
       ${Object.entries(changeable ? AVAILABILITIES : {})
         .filter(([availability]) => availability !== node.availability)
@@ -47,17 +48,61 @@ export function details(node) {
             </button>`,
         )}
     </div>
+    ${isDown(node) ? tasks(node) : meters(node, true)}
     ${loaded.value ? description(node, loaded.value) : pending(loaded)}
-    ${state.past ? "" : usageCharts("nodes", node.id)}
-    <h3>Tasks</h3>
-    ${taskList(node.placed, taskRow) ?? (hidden > 0 ? "" : html`<p class="dim">None.</p>`)}
-    ${hidden > 0 ? html`<p class="dim">${count(hidden, "other task")}, stopping or not yours</p>` : ""}
+    ${state.past || isDown(node) ? "" : usageCharts("nodes", node.id)}
+    ${isDown(node) ? "" : tasks(node)}
   </aside>`;
+}
+
+/** @param {Node} node */
+const conditions = (node) =>
+  node.conditions &&
+  html`<div id="conditions">
+    <h3>${node.state === "ready" ? "Conditions" : "Last reported conditions"}</h3>
+    ${node.conditions.map(
+      ({ summary, message, since }) =>
+        html`<p>
+          <b>${summary}</b> <span class="dim">${since && `since ${clock(since)}`}</span><br />
+          ${message}
+        </p>`,
+    )}
+  </div>`;
+
+/** @param {Node} node */
+function tasks(node) {
+  const open = [...node.placed, ...node.leaving.filter((task) => task.state !== "orphaned")];
+  const hidden = node.tasks - open.length;
+  const rows = isDown(node)
+    ? taskList([...node.placed, ...node.leaving].map(asLost), lostRow)
+    : taskList(open, taskRow);
+  const whose = may("read", "service") ? "of removed services" : "that you may not read";
+  return html`<div id="placed">
+    <h3>${isDown(node) ? "Lost tasks" : "Tasks"}</h3>
+    ${rows ?? (hidden > 0 ? "" : html`<p class="dim">None.</p>`)}
+    ${hidden > 0 ? html`<p class="dim">${count(hidden, "other task")} ${whose}</p>` : ""}
+  </div>`;
+}
+
+/**
+ * A task keeps the state that its node reported last.
+ * @param {Task} task
+ */
+const asLost = (task) => ({ ...task, state: "lost", failed: true });
+
+/** @param {Task} task */
+function lostRow(task) {
+  const service = swarm().serviceById.get(task.service);
+  const others = service?.mode.startsWith("replicated") ? service.tasks : [];
+  const next = others.find((each) => each.wanted && each.slot === task.slot && each.id !== task.id);
+  const fate = next?.host ? `${next.state} on ${next.host}` : (next?.error ?? next?.state);
+  return taskRow(task, fate ? `replacement: ${fate}` : "not replaced");
 }
 
 /** @type {(node: Node, inspection: any) => unknown} */
 const description = (node, { Spec, Description, Status, ManagerStatus }) =>
   facts([
+    ["Marked down", isDown(node) && node.message],
     ["Address", Status?.Addr],
     ["Manager", ManagerStatus && `${ManagerStatus.Reachability}, at ${ManagerStatus.Addr}`],
     [
@@ -71,19 +116,19 @@ const description = (node, { Spec, Description, Status, ManagerStatus }) =>
           .filter(Boolean)
           .join(", "),
     ],
-    ["CPU", `${cores(node.cpus ?? 0)}, of which ${cores(node.reservedCpus)} reserved`],
-    ["Memory", `${bytes(node.memory ?? 0)}, of which ${bytes(node.reservedMemory)} reserved`],
+    ["Capacity", `${cores(node.cpus ?? 0)}, ${bytes(node.memory ?? 0)}`],
+    ["Reserved", `${cores(node.reservedCpus)}, ${bytes(node.reservedMemory)}`],
     ["Labels", Object.entries(Spec.Labels ?? {}).map((label) => label.join("="))],
     ["ID", node.id],
   ]);
 
-/** @param {Task} task */
-const taskRow = (task) =>
+/** @type {(task: Task, words?: unknown) => unknown} */
+const taskRow = (task, words = html`${task.wanted ? task.state : "stopping"} ${age(task.time)}`) =>
   html`<div class="line">
     <span class="grow">
       <a href=${linkTo("services", swarm().serviceById.get(task.service)?.name)}>${task.name}</a>
     </span>
-    <span>${task.state} ${age(task.time)}</span>
+    <span>${words}</span>
   </div>`;
 
 /**

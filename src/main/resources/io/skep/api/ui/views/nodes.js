@@ -1,4 +1,4 @@
-// Nodes with their services and the room that is left. The chosen service is marked where it runs.
+// Nodes with their services and their load. The chosen service is marked where it runs.
 /** @import { Node } from "../types.js" */
 import { address, linkTo, linkWith, matches, replace } from "../core/address.js";
 import { call } from "../core/api.js";
@@ -8,6 +8,7 @@ import { may } from "../core/session.js";
 import { chosenService, isTroubled, report, state, swarm } from "../core/state.js";
 import { html, keyed, repeat } from "../libraries.js";
 import { badge, search, serviceChooser, sign } from "../parts/controls.js";
+import { briefReason, isDown, meters } from "../parts/host.js";
 import { neighbour } from "../parts/list.js";
 import { propose } from "../parts/proposal.js";
 import { details } from "./node.js";
@@ -92,12 +93,19 @@ async function rebalance() {
   await propose({ title: "Rebalance", send: () => call(path, { json: {} }) }, plan, "Rebalance");
 }
 
-/** @type {(all: number | undefined, reserved: number, words: (amount: number) => string) => unknown} */
-const room = (all = 0, reserved, words) =>
-  html`<div class="room dim">
-    <span class="gauge"><i style="width: ${Math.min(100, (100 * reserved) / all || 0)}%"></i></span>
-    ${words(Math.max(0, all - reserved))} unreserved
-  </div>`;
+/** @param {Node} node */
+function unreserved({ cpus = 0, memory = 0, reservedCpus, reservedMemory }) {
+  if (!reservedCpus && !reservedMemory) return "";
+  const [cpu, free] = [Math.max(0, cpus - reservedCpus), Math.max(0, memory - reservedMemory)];
+  return html`<div class="dim">${bytes(free)} and ${cores(cpu)} unreserved</div>`;
+}
+
+/** @param {Node} node */
+function lost({ leaving }) {
+  const names = leaving.slice(0, MOST_TILES).map((task) => task.name);
+  const more = leaving.length > names.length ? ` and ${leaving.length - names.length} more` : "";
+  return names.length ? html`<div>Lost tasks: ${names.sort(compare).join(", ")}${more}</div>` : "";
+}
 
 /** @param {Node} node */
 function card(node) {
@@ -111,15 +119,16 @@ function card(node) {
         +isTroubled(b) - +isTroubled(a) ||
         compare(a.name, b.name),
     );
-  const word =
-    node.state !== "ready" || node.availability === "active" ? node.state : node.availability;
+  const active = isTroubled(node) ? health.state : "ready";
+  const ready = node.availability === "active" ? active : node.availability;
+  const word = node.state === "ready" ? ready : node.state;
   return html`<div id="node-${id}" class="card" data-node=${name} aria-current=${isChosen(node)}>
     <a class="line" href=${link}>
       ${sign(health)}<b>${name}</b>
       <span class="dim grow">${role}, ${count(node.tasks, "task")}</span>${badge(health, word)}
     </a>
-    ${health.state === "healthy" ? "" : html`<div class=${health.state}>${health.reason}</div>`}
-    ${room(node.cpus, node.reservedCpus, cores)} ${room(node.memory, node.reservedMemory, bytes)}
+    ${health.state === "healthy" ? "" : html`<div class=${health.state}>${briefReason(node)}</div>`}
+    ${meters(node, false)} ${isDown(node) ? lost(node) : unreserved(node)}
     <div class="tiles">
       ${tiles
         .slice(0, MOST_TILES)

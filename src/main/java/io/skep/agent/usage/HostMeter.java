@@ -1,0 +1,77 @@
+package io.skep.agent.usage;
+
+import io.skep.model.image.DiskUse;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.HostLoad;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures the load, memory and disks of the whole host. Thread-safe. */
+public final class HostMeter {
+  private final Path proc;
+
+  /** A disk that hangs must not take another thread with each question. */
+  private final Semaphore turn = new Semaphore(1);
+
+  /** Creates a meter that reads the kernel's files in this directory. */
+  public HostMeter(Path proc) {
+    this.proc = proc;
+  }
+
+  /** Lists each file system once, under the first of these directories that is on it. Blocks. */
+  public AgentAnswer read(List<Path> directories) throws InterruptedException {
+    if (!turn.tryAcquire(1, TimeUnit.SECONDS)) {
+      return new AgentAnswer.Unable("one of its disks does not answer");
+    }
+    try {
+      String memory = Files.readString(proc.resolve("meminfo"));
+      long total = bytes(memory, "MemTotal");
+      return new HostLoad(
+          Stream.of(Files.readString(proc.resolve("loadavg")).split(" ", -1))
+              .limit(3)
+              .map(Double::valueOf)
+              .toList(),
+          total - bytes(memory, "MemAvailable"),
+          total,
+          disks(directories));
+    } catch (IOException | NumberFormatException e) {
+      return new AgentAnswer.Unable("it cannot read its load: " + e.getMessage());
+    } finally {
+      turn.release();
+    }
+  }
+
+  private static long bytes(String memory, String name) throws IOException {
+    Matcher line = Pattern.compile(name + ": *(\\d+) kB").matcher(memory);
+    if (!line.find()) {
+      throw new IOException("meminfo lacks " + name);
+    }
+    return Long.parseLong(line.group(1)) << 10;
+  }
+
+  private static List<HostLoad.Disk> disks(List<Path> directories) throws IOException {
+    Set<Object> devices = new HashSet<>();
+    List<HostLoad.Disk> disks = new ArrayList<>();
+    for (Path path : directories) {
+      File file = path.toFile();
+      long size = file.getTotalSpace();
+      if (size > 0 && devices.add(Files.getAttribute(path, "unix:dev"))) {
+        disks.add(
+            new HostLoad.Disk(
+                path.toString(), new DiskUse(size - file.getFreeSpace(), file.getUsableSpace())));
+      }
+    }
+    return disks;
+  }
+}

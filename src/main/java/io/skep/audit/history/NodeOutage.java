@@ -1,0 +1,37 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.node.NodeState;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Finds when a node went down, which its state does not keep. */
+public final class NodeOutage {
+  private static final int MOST_EVENTS = 1_000;
+
+  private NodeOutage() {}
+
+  /**
+   * Returns when the node was first marked down after it was last ready; empty if it was not, or if
+   * its latest events do not tell. May read from disk.
+   *
+   * @param index that of the last event to consider
+   */
+  public static Optional<Instant> since(EntityEvents events, long index) {
+    return events
+        .backFrom(
+            events.last(),
+            Math.max(1, events.last() - MOST_EVENTS),
+            stored -> Optional.of(stored).filter(it -> it.index() <= index).map(LoggedEvents::of))
+        .takeWhile(event -> !becomes(NodeState.READY, event))
+        .filter(event -> becomes(NodeState.DOWN, event))
+        .reduce((_, earlier) -> earlier)
+        .map(event -> event.recorded().meta().time());
+  }
+
+  private static boolean becomes(NodeState state, LoggedEvent event) {
+    return event.recorded().event() instanceof NodeEvent.NodeStatusChanged changed
+        && state.is(changed.status().state());
+  }
+}
