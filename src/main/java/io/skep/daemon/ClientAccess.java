@@ -25,6 +25,7 @@ import io.skep.api.run.RunRoutes;
 import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
 import io.skep.api.ui.RunsRoute;
+import io.skep.api.ui.TimelineRoute;
 import io.skep.api.ui.UiRoutes;
 import io.skep.api.usage.HostsRoute;
 import io.skep.api.usage.UsageQuestions;
@@ -108,6 +109,7 @@ final class ClientAccess {
     new RunRoutes(gate, new RunOrders(gate, host::leases), tasks.engines()).addTo(routes);
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
+    new TimelineRoute(gate).addTo(routes);
     new RunsRoute(gate, threads).addTo(routes);
     Duration interval = UsageSettings.of(settings.all()).interval();
     new UsageRoutes(gate, usage(gate, host), identities::rights, interval, threads).addTo(routes);

@@ -86,6 +86,11 @@ final class ArchiveTest {
                             .filter(line -> line.contains("service gone")))
                     .isEmpty());
 
+    for (String show : List.of("highlights", "actions", "all")) {
+      JsonNode page = manager.get("/skep/v1/timeline?show=" + show);
+      assertThat(page.path("after").asLong())
+          .isGreaterThanOrEqualTo(page.at("/oldest/index").asLong());
+    }
     assertThat(manager.skep("retention").orThrow())
         .contains("Events 1 to " + archived + " are in the archive.")
         .doesNotContain("lost");

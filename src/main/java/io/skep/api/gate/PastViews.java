@@ -11,14 +11,14 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
 /** Restores the swarm as it was at some moment, from the event log. */
-final class PastViews {
+public final class PastViews {
   /** A client's "now" may be this far ahead of the manager's. */
   private static final Duration AHEAD = Duration.ofSeconds(5);
 
   private PastViews() {}
 
   /** Returns the first event after which the state of the swarm is known. */
-  static long earliest(SwarmView now) {
+  public static long earliest(SwarmView now) {
     var cluster = now.cluster();
     return Math.max(now.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
   }

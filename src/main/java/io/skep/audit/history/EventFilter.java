@@ -84,7 +84,8 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         && objects.stream().allMatch(object -> object.test(event));
   }
 
-  private static boolean isIn(Part part, LoggedEvent event) {
+  /** Whether an event is in this part of the log. */
+  public static boolean isIn(Part part, LoggedEvent event) {
     Meta meta = event.recorded().meta();
     return switch (part) {
       case ALL -> true;

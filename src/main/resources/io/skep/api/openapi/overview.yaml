@@ -56,8 +56,56 @@ paths:
           content:
             application/json:
               schema: { type: array, items: { $ref: "#/components/schemas/HostLoad" } }
+  /skep/v1/timeline:
+    get:
+      operationId: getTimeline
+      tags: [History]
+      summary: Lists what people did and what failed, the newest first
+      parameters:
+        - name: show
+          in: query
+          schema: { type: string, enum: [highlights, actions, all] }
+          description: >-
+            `highlights` among 5,000 events (default), up to 50 `actions` among 500,000, or `all` of 500
+        - { name: after, in: query, schema: { type: integer }, description: only after this event }
+        - { name: until, in: query, schema: { type: integer }, description: only up to this event }
+        - { $ref: "#/components/parameters/Stale" }
+      responses:
+        "200":
+          description: the newest page of this range
+          content: { application/json: { schema: { $ref: "#/components/schemas/Timeline" } } }
+        "429": { $ref: "#/components/responses/Busy" }
 components:
   schemas:
+    Timeline:
+      type: object
+      required: [after, until, more, routine, oldest, entries]
+      properties:
+        after: { type: integer, description: the `until` of the next older page }
+        until: { type: integer }
+        more: { type: boolean, description: whether there are older events }
+        routine: { type: integer, description: the events left out after the newest entry }
+        oldest:
+          type: object
+          description: the earliest point in time that `asOf` accepts
+          required: [index, time]
+          properties:
+            index: { type: integer }
+            time: { type: integer, description: in milliseconds since the epoch }
+        entries: { type: array, items: { $ref: "#/components/schemas/TimelineEntry" } }
+    TimelineEntry:
+      type: object
+      required: [index, time, kind, role, by, subject, what, routine]
+      properties:
+        index: { type: integer }
+        time: { type: integer, description: in milliseconds since the epoch }
+        kind: { $ref: "#/components/schemas/ObjectKind" }
+        role: { type: string, enum: [action, failure, outcome, routine] }
+        by: { type: string }
+        subject: { type: string }
+        what: { type: string, description: at most 500 characters }
+        series: { type: string, description: the same for failures that repeat each other }
+        routine: { type: integer, description: the events left out since the entry before }
     HostLoad:
       type: object
       description: Sizes are in bytes.

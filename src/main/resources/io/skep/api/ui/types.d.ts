@@ -206,10 +206,34 @@ export interface SwarmEvent {
   index: number;
   time: string;
   kind: string;
+  id: string;
   principal: string;
   cause: string;
   approver?: string;
   told: { by: string; subject: string; what: string };
+}
+
+export interface TimelineEntry {
+  index: number;
+  time: number;
+  kind: string;
+  role: "action" | "failure" | "outcome" | "routine";
+  by: string;
+  subject: string;
+  what: string;
+  series?: string;
+  /** The events that were left out right before it. */
+  routine: number;
+}
+
+export interface TimelinePage {
+  after: number;
+  until: number;
+  more: boolean;
+  /** The events that were left out after the newest entry. */
+  routine: number;
+  oldest: { index: number; time: number };
+  entries: TimelineEntry[];
 }
 
 export interface Story {

@@ -57,6 +57,9 @@ final class TeamHistoryTest {
                   LOG + "&format=cloudevents",
                   LOG + "&refused=true",
                   LOG + "&principal=" + user(other),
+                  "/skep/v1/timeline",
+                  "/skep/v1/timeline?show=all",
+                  "/skep/v1/timeline?show=actions",
                   "/skep/v1/stats",
                   "/skep/v1/diff?from=" + begin,
                   "/skep/v1/history/swarm/swarm"));

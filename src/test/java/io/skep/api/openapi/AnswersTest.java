@@ -267,6 +267,7 @@ final class AnswersTest {
     api.get(SKEP + "/services/nightly/runs");
     api.get(SKEP + "/resources");
     api.get(SKEP + "/hosts");
+    api.get(SKEP + "/timeline");
     api.send("GET", SKEP + "/health", "");
     api.delete(SKEP + "/services/broken/output");
     api.delete("/services/broken");

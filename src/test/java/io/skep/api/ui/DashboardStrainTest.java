@@ -16,6 +16,29 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 final class DashboardStrainTest {
   @Test
+  void aFloodOfFailuresLeavesTheActionBeforeItInSight(@TempDir Path folder) throws IOException {
+    try (Browser browser = new Browser();
+        LocalDaemon daemon = new LocalDaemon(folder.resolve("only"))) {
+      daemon.init();
+      daemon.post(
+          "/services/create",
+          """
+          {'Name':'flood','Mode':{'Replicated':{'Replicas':2700}},'TaskTemplate':{
+           'ContainerSpec':{'Image':'a'},'Placement':{'Constraints':['node.hostname==none']}}}
+          """);
+      await().atMost(SOON).until(() -> daemon.swarm().view().current().index() > 5400);
+      browser.open(daemon.post("/skep/v1/ui/links", "{}").get("url").asText());
+      browser.click("nav a[href='#timeline']");
+      browser.see("#events", "no suitable node", "only what people did", "service flood");
+      assertThat(browser.count("#events .row")).isLessThan(20);
+      browser.click("#older");
+      browser.miss("#older");
+      browser.see("#events", "service flood");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
   void aThousandServicesTakeFewRowsAndAreShownWithoutALeader(@TempDir Path folder)
       throws IOException {
     try (Browser browser = new Browser();
@@ -52,6 +75,12 @@ final class DashboardStrainTest {
       browser.see("#trouble", "Not live", "leader");
       browser.see("aside", "s777", "Restart");
       browser.photograph("leaderless");
+      browser.go("deployments");
+      browser.see("#deployments", "No deployments");
+      browser.go("timeline");
+      browser.see("#events", "s999");
+      browser.go("nodes");
+      browser.see("#nodes", "No load figures");
       assertThat(browser.errors()).isEmpty();
     }
   }

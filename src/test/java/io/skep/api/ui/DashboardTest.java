@@ -82,6 +82,15 @@ final class DashboardTest {
     browser.see("#why", "zoo_loop");
     browser.press("l");
     browser.see("#tasks", "Earlier tasks", "failed", "alpha");
+    browser.press("2");
+    browser.see("#events .row:not(.fold)", "zoo_loop", "2 times in", "non-zero exit (3)");
+    browser.see("#slider", "Point in time: now");
+    assertThat(browser.find("#events").getText())
+        .contains("service zoo_loop")
+        .doesNotContain("-> running");
+    browser.click("#events .fold");
+    browser.see("#events", "-> running");
+    browser.press("1");
     browser.click("#services .group");
     browser.miss("[data-service=zoo_loop]");
     swarm.root().skep("api", "DELETE", "/services/zoo_loop").orThrow();

@@ -1,152 +1,137 @@
-// The events with their causes. Its slider takes the other views into the past too.
-/** @import { SwarmEvent } from "../types.js" */
+// What people did and what failed, and on request all other events.
+/** @import { TimelineEntry, TimelinePage } from "../types.js" */
+/** @import { Fold, Line } from "../core/folding.js" */
 /** @import { Rows } from "../parts/list.js" */
-import { address, linkTo, linkWith, matches, replace } from "../core/address.js";
-import { eventAt, eventsBetween } from "../core/events.js";
-import { clock, count } from "../core/format.js";
-import { resource } from "../core/resource.js";
+import { address, linkWith, matches, replace } from "../core/address.js";
+import { fold } from "../core/folding.js";
+import { clock, count, duration } from "../core/format.js";
 import { may } from "../core/session.js";
-import { changed, isTroubled, state, swarm } from "../core/state.js";
-import { html, live } from "../libraries.js";
-import { heading, pending, search, select, valueOf } from "../parts/controls.js";
+import { swarm } from "../core/state.js";
+import { MOST_ENTRIES, actionsBefore, loadOlder, timeline } from "../core/timeline.js";
+import { html } from "../libraries.js";
+import { badge, search, select } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
+import { slider } from "../parts/slider.js";
+import { details } from "./event.js";
 
-const PAGE = 500;
-const LONGEST_CHAIN = 20;
+/** @typedef {Line | Fold | { role: "note", index: number, text: string }} Item */
 
-/** @param {SwarmEvent} event */
-const isBad = ({ kind, told }) =>
-  kind === "refusal" || /-> (failed|rejected|down|\w*paused)/.test(told.what);
-
-/** @type {Record<string, (event: SwarmEvent) => boolean>} */
+/**
+ * What each filter asks the daemon for, and what it keeps of that.
+ * @type {Record<string, [show: string, keeps?: (entry: TimelineEntry) => boolean]>}
+ */
 const FILTERS = {
-  All: () => true,
-  "By people": (event) => !/^(node|system):/.test(event.principal),
-  Failures: isBad,
-  Services: (event) => event.kind === "service",
-  Nodes: (event) => event.kind === "node",
-  Access: (event) => ["access", "exec", "refusal", "request"].includes(event.kind),
+  Highlights: ["highlights"],
+  "By people": ["actions"],
+  Failures: ["highlights", ({ role }) => role === "failure"],
+  Services: ["all", ({ kind }) => kind === "service"],
+  Nodes: ["all", ({ kind }) => kind === "node"],
+  Access: ["all", ({ kind }) => ["access", "exec", "refusal", "request"].includes(kind)],
+  All: ["all"],
 };
 
-let depth = PAGE;
-/** All events that the user may see after `floor` and up to `top`, the newest first. */
-let loaded = { floor: 0, top: 0, events: /** @type {SwarmEvent[]} */ ([]) };
-
-/** Loads only what is missing at both ends. */
-const load = resource(async () => {
-  const top = swarm().index;
-  const floor = Math.max(0, top - depth);
-  const usable = loaded.floor < top && top - loaded.top <= PAGE;
-  let events = usable ? loaded.events.filter(({ index }) => index <= top && index > floor) : [];
-  if (usable && loaded.top < top) events = [...(await eventsBetween(loaded.top, top)), ...events];
-  for (let end = usable ? loaded.floor : top; end > floor; end -= PAGE) {
-    events = [...events, ...(await eventsBetween(Math.max(floor, end - PAGE), end))];
-  }
-  loaded = { floor, top, events };
-  return loaded;
-});
-
-const causes = resource(async (first) => {
-  const chain = [];
-  for (let index = Number(first); index && chain.length < LONGEST_CHAIN;) {
-    const event = loaded.events.find((each) => each.index === index) ?? (await eventAt(index));
-    if (!event) break;
-    chain.push(event);
-    index = Number(/^event:(\d+)/.exec(event.cause)?.[1]);
-  }
-  return chain;
-});
+const LOOKS = { action: "", failure: "failing", outcome: "", routine: "dim" };
 
 const filter = () =>
-  Object.keys(FILTERS).find((name) => name === address.parameters.filter) ?? "All";
+  Object.keys(FILTERS).find((name) => name === address.parameters.filter) ?? "Highlights";
 
-/** @param {SwarmEvent} event */
+const until = () => Math.min(Number(address.parameters.until) || Infinity, swarm().index);
+const loaded = () => timeline(FILTERS[filter()][0], until());
+
+/** @param {Item} item */
+const isEvent = (item) => "what" in item;
+
+/** @param {Item} item */
 const isChosen = ({ index }) => `${index}` === address.parameters.event;
 
-/** @returns {Rows<SwarmEvent>} */
-const rows = () => ({
-  id: "events",
-  items: loaded.events.filter((event) => {
-    const { by, subject, what } = event.told;
-    return FILTERS[filter()](event) && matches(by, subject, what);
-  }),
-  height: () => 50,
-  key: (event) => event.index,
-  row,
-});
+/** @type {(page: TimelinePage) => Item[]} */
+function itemsOf(page) {
+  const [show, keeps = () => true] = FILTERS[filter()];
+  /** @param {TimelineEntry} entry */
+  const wanted = (entry) => keeps(entry) && matches(entry.by, entry.subject, entry.what);
+  const entries = page.entries.filter(wanted);
+  if (show !== "highlights") return entries;
+  const folded = fold({ ...page, entries });
+  if (filter() === "Failures") return folded.filter(isEvent);
+  const lines = address.parameters.q ? folded.filter(isEvent) : folded;
+  // Each step of the slider would start another long search.
+  if (!page.more || document.querySelector("#point:active")) return lines;
+  const { value, error } = actionsBefore(page);
+  const text =
+    error ?? (value ? "Before this, only what people did is loaded" : "Loading earlier actions…");
+  return [...lines, { role: "note", index: 0, text }, ...(value?.entries.filter(wanted) ?? [])];
+}
+
+/** @returns {Rows<Item>} */
+function rows() {
+  const { value } = loaded();
+  return {
+    id: "events",
+    items: value ? itemsOf(value) : [],
+    height: (item) => (isEvent(item) ? 50 : 26),
+    key: (item) => `${item.role} ${item.index}`,
+    row,
+  };
+}
 
 /** @param {number} by */
-export const move = (by) => replace(linkWith({ event: step(rows(), isChosen, by)?.index }));
+export const move = (by) =>
+  replace(linkWith({ event: step(rows(), isChosen, by, isEvent)?.index }));
 
 export function view() {
-  const { value, error } = load("events", `${swarm().index} ${depth}`);
-  const deepen = () => {
-    depth *= 4;
-    changed();
-  };
-  const filters = Object.keys(FILTERS).map(
-    (name) => /** @type {[string, string]} */ ([name, name]),
-  );
-  const none = `No such event${loaded.floor ? " among the loaded ones" : ""}.`;
+  const { value, error } = loaded();
+  /** @type {[string, string][]} */
+  const filters = Object.keys(FILTERS).map((name) => [name, name]);
+  const none = `No such event${value?.more ? " among the loaded ones" : ""}.`;
   return html`<section>
-      ${may("read", "history") ? slider() : ""}
+      ${value && may("read", "history") ? slider(value.oldest) : ""}
       <div class="bar">
-        ${search(count(loaded.events.length, "loaded event"))}
+        ${search("events")}
         ${select("Filter", filters, filter(), (name) => replace(linkWith({ filter: name })))}
-        <button ?disabled=${depth >= swarm().index} @click=${deepen}>Load older</button>
+        ${value?.more ? html`<button id="older" @click=${() => older(value)}>Load older</button>` : ""}
+        ${
+          address.parameters.until &&
+          html`<a id="newest" class="button" href=${linkWith({ until: null, filter: null })}>
+            Up to event ${until()} ✕
+          </a>`
+        }
       </div>
       ${list(rows(), error ?? (value ? none : "Loading…"))}
     </section>
     ${address.parameters.event && details(address.parameters.event)}`;
 }
 
-function slider() {
-  const last = state.live.index;
-  const { services } = swarm();
-  const troubled = services.filter(isTroubled).length;
-  /** @param {Event} event */
-  const drag = (event) => replace(linkWith({ at: +valueOf(event) < last ? valueOf(event) : null }));
-  return html`<div class="bar">
-    <input
-      class="grow"
-      type="range"
-      aria-label="Moment"
-      min="2"
-      max=${last}
-      .value=${live(address.parameters.at ?? `${last}`)}
-      @input=${drag}
-    />
-    <span class="dim">${count(services.length, "service")}, ${troubled} in trouble</span>
-  </div>`;
+/**
+ * A long list gives way to the next one instead of growing further.
+ * @param {TimelinePage} page
+ */
+function older(page) {
+  if (page.entries.length < MOST_ENTRIES / 2) loadOlder(page);
+  else location.assign(linkWith({ until: page.after }));
 }
 
-/** @param {SwarmEvent} event */
-const row = (event) =>
-  html`<a class="row" href=${linkWith({ event: event.index })} aria-current=${isChosen(event)}>
+/** @param {Item} item */
+function row(item) {
+  if (item.role === "note") return html`<div class="row fold dim">${item.text}</div>`;
+  if (item.role === "fold") {
+    return html`<a
+      class="row fold dim"
+      href=${linkWith({ filter: "All", until: item.index, event: null })}
+      @click=${() => document.getElementById("events")?.scrollTo(0, 0)}
+      >▸ ${count(item.count, "routine event")}</a
+    >`;
+  }
+  const { index, role, subject, by, time, what, times, since } = item;
+  return html`<a class="row" href=${linkWith({ event: index })} aria-current=${isChosen(item)}>
     <div class="line">
-      <b class="grow">${event.told.subject}</b><span class="spare">${event.told.by}</span>
-      <span class="dim">${clock(event.time)}</span>
+      <b class="grow">${subject}</b>
+      <span class="dim spare">${role === "action" ? "" : by}</span>
+      <span class="dim">${clock(time)}</span>
     </div>
-    <div class=${isBad(event) ? "failing" : "dim"}>${event.told.what}</div>
+    <div class=${LOOKS[role]}>
+      ${role === "action" ? badge({ state: "changing" }, by) : ""}
+      ${since && badge({ state: "failing" }, `${times} times in ${duration(time - since, 1)}`)}
+      ${role === "failure" ? what.replace(/^\w+ -> /, "") : what}
+    </div>
   </a>`;
-
-/** @param {string} index */
-function details(index) {
-  const chain = causes(index);
-  const then = linkTo("services", "", { at: index });
-  return html`<aside>
-    ${heading(`Event ${index}`, linkWith({ event: null }))} ${pending(chain)}
-    ${chain.value?.map(
-      ({ told, time, approver }, at) =>
-        html`<h3>
-            ${at ? "because" : ""} ${clock(time)},
-            ${told.by}${approver && `, approved by ${approver}`}
-          </h3>
-          <p><b>${told.subject}</b> ${told.what}</p>`,
-    )}
-    <p class="dim">
-      ${chain.value && (chain.value.at(-1)?.cause ?? "There is no such event, or you may not see it.")}
-    </p>
-    ${may("read", "history") ? html`<div class="bar"><a class="button" href=${then}>Show the swarm then</a></div>` : ""}
-  </aside>`;
 }

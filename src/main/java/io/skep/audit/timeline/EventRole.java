@@ -1,0 +1,111 @@
+package io.skep.audit.timeline;
+
+import io.skep.audit.history.EventFilter;
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.request.RequestEvent;
+import io.skep.entity.request.RequestServed;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.subscription.SubscriptionEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.entity.task.TaskOutcome;
+import io.skep.entity.volume.VolumeEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Optional;
+
+/** What an event means to somebody who looks for the cause of an incident. */
+public enum EventRole {
+  /** A person or a pipeline has asked for it. */
+  ACTION,
+  FAILURE,
+  /** A deployment has ended, or a node has recovered. */
+  OUTCOME,
+  ROUTINE;
+
+  /** Returns the role of an event, given the view before it. */
+  public static EventRole of(SwarmView before, LoggedEvent logged) {
+    if (isAction(logged)) {
+      return ACTION;
+    }
+    return switch (logged.recorded().event()) {
+      case CommandRefused _,
+          DeploymentEvent.DeploymentFailed _,
+          MoveEvent.MoveAbandoned _,
+          VolumeEvent.VolumeFailed _,
+          SubscriptionEvent.DeliveryStopped _ ->
+          FAILURE;
+      case DeploymentEvent.StepFinished step -> failureIf(step.problem() != null);
+      case DeploymentEvent.DeploymentEnded _ -> OUTCOME;
+      case ServiceEvent.ServiceRolledBack _ -> failureIf(!isStep(logged));
+      case ServiceEvent.UpdateStatusChanged(UpdateStatus status) ->
+          failureIf(
+              UpdateState.PAUSED.is(status.state())
+                  || UpdateState.ROLLBACK_PAUSED.is(status.state()));
+      case TaskEvent.TaskStatusChanged(TaskStatus status) ->
+          failureIf(fails(before, logged, status));
+      case NodeEvent.NodeConditionsChanged it -> it.conditions().isEmpty() ? OUTCOME : FAILURE;
+      case NodeEvent.NodeStatusChanged(NodeStatus status) when NodeState.READY.is(status.state()) ->
+          before.node(new NodeId(logged.id())).filter(it -> it.value().isDown()).isPresent()
+              ? OUTCOME
+              : ROUTINE;
+      case NodeEvent.NodeStatusChanged(NodeStatus status) ->
+          failureIf(NodeState.DOWN.is(status.state()));
+      default -> ROUTINE;
+    };
+  }
+
+  /** A deployment is one action, however many objects it changes. Signing in is none. */
+  static boolean isAction(LoggedEvent logged) {
+    return EventFilter.isIn(EventFilter.Part.COMMANDS, logged)
+        && !logged.recorded().meta().principal().isTask()
+        && logged.kind() != EntityKind.TASK
+        && switch (logged.recorded().event()) {
+          case DeploymentEvent.DeploymentStarted _ -> true;
+          case RequestEvent.RequestBegun _, RequestEvent.RequestAnswered _ -> false;
+          case RequestServed served -> !served.kind().startsWith("dashboard");
+          default -> !isStep(logged);
+        };
+  }
+
+  private static boolean isStep(LoggedEvent logged) {
+    return DeploymentCause.of(logged.recorded().meta().cause()).isPresent();
+  }
+
+  private static boolean fails(SwarmView before, LoggedEvent logged, TaskStatus status) {
+    return switch (TaskOutcome.of(status)) {
+      case CRASHED, REJECTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> true;
+      case EVICTED, NODE_LOST, STOPPED -> false;
+      case NOT_ENDED ->
+          status.err() != null && after(before, logged).filter(Task::lacksNode).isPresent();
+      case COMPLETED ->
+          after(before, logged)
+              .filter(Task::isWanted)
+              .flatMap(
+                  task ->
+                      before.service(task.serviceId()).map(it -> task.hasFailed(it.value().spec())))
+              .orElse(false);
+    };
+  }
+
+  private static Optional<Task> after(SwarmView before, LoggedEvent logged) {
+    return before.apply(logged).task(new TaskId(logged.id())).map(Versioned::value);
+  }
+
+  private static EventRole failureIf(boolean failed) {
+    return failed ? FAILURE : ROUTINE;
+  }
+}
