@@ -82,9 +82,14 @@ export function usageCharts(kind, id) {
 function figure(title, quantity, value, kind) {
   const words = WORDS[quantity];
   const { limit, leftOut } = value[quantity];
-  const total = value.usage.total[quantity].slice(-3).findLast((each) => each !== null);
+  const latest = (/** @type {Samples} */ all) => all.slice(-3).findLast((it) => it !== null) ?? null;
+  // The limit of a service holds for each task, so their sum would seem to exceed it.
+  const perTask = limit && kind === "services";
+  const used = perTask
+    ? highest(value.usage.series.map((each) => latest(each[quantity])))
+    : latest(value.usage.total[quantity]);
   const notes = [
-    typeof total === "number" && `${words(total)} in all`,
+    used !== null && (perTask ? `now up to ${words(used)}` : `${words(used)} in all`),
     limit && (kind === "nodes" ? `of ${words(limit)}` : `limit ${words(limit)} a task`),
     leftOut && `${count(leftOut, "smaller line")} not shown`,
   ];
