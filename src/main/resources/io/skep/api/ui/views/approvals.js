@@ -79,7 +79,7 @@ export function view() {
  */
 const briefly = ({ request }) =>
   request.replace(
-    /^(\w+) \S*\/\w{25}(?:\/(\w+))? \(([^)]*)\)/,
+    /^(\w+) \S*\/\w{25}(?:\/(\w+))? \(([^)]*)\)(?: a rollback(?=:))?/,
     (_, method, operation, name) => `${operation ?? method.toLowerCase()} ${name}`,
   );
 
