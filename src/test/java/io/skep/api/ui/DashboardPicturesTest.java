@@ -17,7 +17,7 @@ import org.openqa.selenium.Keys;
 
 /**
  * Photographs each view of a staged swarm, on a desktop and on a phone, into {@code
- * target/screenshots}. It takes three minutes, as the charts have to fill.
+ * target/screenshots}. It takes four minutes, as the charts have to fill.
  */
 @Tag("exhaustive")
 final class DashboardPicturesTest {
@@ -29,12 +29,30 @@ final class DashboardPicturesTest {
           "tasks services/shop_checkout?tab=tasks #tasks Earlier",
           "configuration services/shop_web?tab=configuration #configuration LOG_LEVEL",
           "runs services/report?tab=runs #runs completed",
-          "timeline timeline?filter=Failures #events checkout",
+          "timeline timeline #events checkout",
+          "events timeline?filter=All&event=40 aside point",
+          "outcomes deployments #deployments billing",
+          "migration services/billing_migrate #output invoices",
+          "paused services/monitoring_grafana .roll-back revision",
           "cards nodes #nodes shop_web",
           "nodes nodes?node=worker-1&span=900 #usage Memory",
           "logs logs/shop_checkout #log POST",
-          "revisions revisions/shop_checkout?revision=2 aside CACHE_SIZE",
+          "revisions revisions/monitoring_grafana?revision=2 aside paused",
           "resources resources?kind=secrets&name=shop_db_password aside shop_web");
+
+  /** The nodes share this machine, whose figures do not fit their made-up size. */
+  private static final String MADE_UP_HOSTS =
+      """
+      const real = fetch, GiB = 2 ** 30;
+      window.fetch = async (path, options) => {
+        const answer = await real(path, options);
+        if (path !== '/skep/v1/hosts') return answer;
+        return Response.json((await answer.json()).map((host, at) => host.missing ? host : {
+          id: host.id, load: [0.94, 0.87, 0.71].map(load => load + at / 7),
+          memory: {used: (1.7 + at / 5) * GiB, total: 8 * GiB},
+          disks: [{path: '/var/lib/docker', used: (31 + 9 * at) * GiB, available: (49 - 9 * at) * GiB}]}));
+      };
+      """;
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -44,7 +62,11 @@ final class DashboardPicturesTest {
       try (Browser browser = new Browser()) {
         browser.open(swarm.link());
         browser.see("header", "Services");
-        photographViews(browser, swarm);
+        browser.run(MADE_UP_HOSTS);
+        photographViews(browser);
+        photographDeployments(browser, swarm);
+        photographSickNodes(browser, swarm);
+        photographApproval(browser, swarm);
         assertThat(browser.errors()).isEmpty();
       }
     }
@@ -52,6 +74,15 @@ final class DashboardPicturesTest {
 
   /** A deploy gives the checkout a cache that outgrows its memory. */
   private static void stage(ShopSwarm swarm) throws InterruptedException {
+    swarm.deployed("billing", 1, "First release", 0);
+    swarm.deployed("billing", 2, "Send reminders by e-mail", 0);
+    swarm.deployed(
+        "billing",
+        3,
+        "Add a due date to invoices",
+        1,
+        "applying 0003_due_date.sql",
+        "ERROR column due_date of relation invoices contains null values");
     Random random = new Random(1);
     for (int second = 1; second <= 120; second++) {
       Thread.sleep(Duration.ofSeconds(1));
@@ -76,6 +107,9 @@ final class DashboardPicturesTest {
             spec ->
                 spec.replaceAll("\"ForceUpdate\":\\d+", "\"ForceUpdate\":" + run)
                     .replace("29 2 *", "* * *"));
+      } else if (second == 100) {
+        swarm.update(
+            "monitoring_grafana", spec -> ShopSwarm.unhurried(spec.replace(":12.1", ":21.1")));
       } else if (second == 47) {
         swarm.end("report", 1, "ERROR cannot reach shop_db: connection refused");
       } else if (second == 92) {
@@ -85,8 +119,7 @@ final class DashboardPicturesTest {
     swarm.end("report", 0, "wrote 1,318 orders to the report");
   }
 
-  private static void photographViews(Browser browser, ShopSwarm swarm)
-      throws IOException, InterruptedException {
+  private static void photographViews(Browser browser) throws IOException, InterruptedException {
     for (String picture : PICTURES) {
       String[] words = picture.split(" ");
       browser.go(words[1]);
@@ -98,7 +131,49 @@ final class DashboardPicturesTest {
     browser.see("dialog", "stop slot");
     photograph(browser, "drain");
     browser.press(Keys.ESCAPE);
+  }
 
+  private static void photographDeployments(Browser browser, ShopSwarm swarm)
+      throws IOException, InterruptedException {
+    browser.go("deployments");
+    browser.click("#deployments .row");
+    browser.see("#steps", "null values");
+    photograph(browser, "deployments");
+    browser.press("j");
+    browser.click("#undo");
+    browser.see("dialog", "SCHEMA");
+    photograph(browser, "undo");
+    browser.click("#cancel");
+    browser.go("deployments?deployment=" + swarm.deploy("billing", 4, "Fill in the due dates"));
+    browser.see("#steps", "rolling out");
+    photograph(browser, "running");
+    browser.click("#stop");
+    photograph(browser, "cancel");
+    browser.click("dialog [type=checkbox]");
+    browser.click("#apply");
+    browser.see("aside", "Some of its changes remain");
+  }
+
+  private static void photographSickNodes(Browser browser, ShopSwarm swarm)
+      throws IOException, InterruptedException {
+    swarm.loseNode();
+    swarm.lastNode().breakDisk();
+    browser.go("nodes?node=worker-1");
+    browser.see("#conditions", "disk read-only", "since");
+    photograph(browser, "conditions");
+    browser.go("nodes?node=worker-2");
+    browser.see(
+        "aside", "down since", "Lost tasks", "monitoring_exporter.worker-2", "not replaced");
+    photograph(browser, "down");
+    browser.go("timeline?at=" + swarm.root().get("/skep/v1/overview").get("index"));
+    browser.see("#events", "node worker-2");
+    photograph(browser, "past");
+    browser.press("3");
+    browser.see("[data-node=worker-2]", "down since");
+  }
+
+  private static void photographApproval(Browser browser, ShopSwarm swarm)
+      throws IOException, InterruptedException {
     swarm.root().skep("access", "enable").orThrow();
     String token = swarm.tokenOf("alice", "operator");
     swarm.root().skep("access", "protect", "update:service").orThrow();
@@ -121,7 +196,7 @@ final class DashboardPicturesTest {
   private static void photograph(Browser browser, String name)
       throws IOException, InterruptedException {
     for (boolean phone : List.of(true, false)) {
-      browser.resize(phone ? 390 : 1280, phone ? 800 : 760);
+      browser.resize(phone ? 390 : 1280, phone ? 800 : 900);
       Thread.sleep(Duration.ofMillis(700));
       browser.photograph(phone ? name + "-phone" : name);
       assertThat(browser.overflows()).as(name).isFalse();

@@ -189,7 +189,7 @@ final class DashboardTest {
     browser.see("[data-service=zoo_api]", "1/1");
     browser.go("revisions/zoo_api?revision=1");
     for (String image : List.of("postgres:71", "postgres:77")) {
-      swarm.update("zoo_api", spec -> spec.replaceAll("postgres:\\d+", image));
+      swarm.update("zoo_api", spec -> ShopSwarm.unhurried(spec.replaceAll("postgres:\\d+", image)));
       browser.see("#revisions .row", image, "paused");
     }
     assertThat(browser.find("aside").getText()).contains("postgres:17").doesNotContain("hunter2");

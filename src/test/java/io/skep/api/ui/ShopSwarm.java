@@ -94,6 +94,11 @@ final class ShopSwarm implements AutoCloseable {
         replicas(1));
   }
 
+  /** Gives a spec Docker's usual restart delay, so that a broken image does not flood the log. */
+  static String unhurried(String spec) {
+    return spec.replaceFirst("\"Delay\":1000000\\b", "\"Delay\":5000000000");
+  }
+
   static String replicas(int count) {
     return "'Mode':{'Replicated':{'Replicas':%d}}".formatted(count);
   }
@@ -145,6 +150,15 @@ final class ShopSwarm implements AutoCloseable {
 
   LocalDaemon root() {
     return manager().daemon();
+  }
+
+  /** Stops the daemon of the last node. */
+  void loseNode() {
+    nodes.removeLast().close();
+  }
+
+  StagedNode lastNode() {
+    return nodes.getLast();
   }
 
   StagedNode manager() {

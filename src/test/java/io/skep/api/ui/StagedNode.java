@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,11 @@ final class StagedNode implements AutoCloseable {
             new Class<?>[] {Engine.class},
             (proxy, method, arguments) -> answer(method, arguments));
     return new LocalDaemon(
-        data, dockerApi.address(), _ -> (Engine) staged, "skep.usage.interval = 1s");
+        data,
+        dockerApi.address(),
+        _ -> (Engine) staged,
+        "skep.usage.interval = 1s",
+        "skep.nodes.restart-grace = 15s");
   }
 
   LocalDaemon daemon() {
@@ -84,6 +89,11 @@ final class StagedNode implements AutoCloseable {
     lastLine = now.isAfter(lastLine) ? now : lastLine.plusNanos(1);
     logOf(container).add(new Line(lastLine, text.startsWith("ERROR"), text));
     notifyAll();
+  }
+
+  /** Makes the daemon's trial write fail, which it reports as a condition. */
+  void breakDisk() throws IOException {
+    Files.createDirectory(data.resolve("swarm/write-probe"));
   }
 
   void exit(String container, int code) {
@@ -123,13 +133,13 @@ final class StagedNode implements AutoCloseable {
         null);
   }
 
-  /** The processor's load swings; the memory of a checkout grows until it crashes. */
+  /** The CPU load swings; the memory of a checkout grows until it crashes. */
   private ContainerUsage usage(String name) {
     Instant now = Instant.now();
     double age = Duration.between(firstSeen.computeIfAbsent(name, _ -> now), now).toMillis() / 1e3;
     int kind = Math.floorMod(name.substring(0, name.lastIndexOf('.')).hashCode(), 5);
     double cpu = (0.08 + 0.03 * kind) * (age + 2 * Math.sin(age / 7 + kind) + 0.3 * Math.sin(age));
-    double mebibytes = name.contains("checkout") ? Math.min(250, 60 + 5 * age) : 90 + 45 * kind;
+    double mebibytes = name.contains("checkout") ? Math.min(250, 60 + 5 * age) : 90 + 25 * kind;
     return new ContainerUsage(
         (long) ((cpu + 0.2) * 1e9),
         (long) ((mebibytes + 3 * Math.sin(age / 3)) * (1 << 20)),
