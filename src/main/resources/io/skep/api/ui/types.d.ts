@@ -239,6 +239,7 @@ export interface TimelinePage {
 export interface Story {
   subject: string;
   reason: string;
+  next: string[];
   because: { time: string; text: string }[];
 }
 

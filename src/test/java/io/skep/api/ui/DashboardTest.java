@@ -80,6 +80,7 @@ final class DashboardTest {
     browser.press("j");
     browser.see("#output pre", "ERROR no <i>database</i>");
     browser.see("#why", "zoo_loop");
+    browser.see("#remedy", "logs");
     browser.press("l");
     browser.see("#tasks", "Earlier tasks", "failed", "alpha");
     browser.press("2");

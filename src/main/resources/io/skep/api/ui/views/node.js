@@ -13,6 +13,7 @@ import { briefReason, isDown, meters } from "../parts/host.js";
 import { propose } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
+import { nodeRemedy } from "./story.js";
 import { taskList } from "./tasks.js";
 
 const AVAILABILITIES = {
@@ -34,7 +35,7 @@ export function details(node) {
   return html`<aside>
     ${heading(node.name, linkWith({ node: null }), `${node.role} · ${node.availability}`)}
     ${verdict({ ...node.health, reason: briefReason(node) })} ${conditions(node)}
-    ${heldNotices(node.id)}
+    ${nodeRemedy(node)} ${heldNotices(node.id)}
     <div class="bar">
       ${Object.entries(changeable ? AVAILABILITIES : {})
         .filter(([availability]) => availability !== node.availability)

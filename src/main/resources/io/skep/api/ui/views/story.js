@@ -1,11 +1,13 @@
 // Why a service is as it is: the events that led there, and the last words of failed tasks.
-/** @import { Output, Service, Story } from "../types.js" */
+/** @import { Node, Output, Service, Story } from "../types.js" */
 import { linkTo } from "../core/address.js";
 import { call } from "../core/api.js";
 import { plain } from "../core/format.js";
 import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
+import { isTroubled, state } from "../core/state.js";
 import { html } from "../libraries.js";
+import { differences } from "../parts/changes.js";
 import { age, pending } from "../parts/controls.js";
 
 /** The lines of a task arrive shortly after its failure, without an event. */
@@ -27,10 +29,10 @@ export function story(service) {
   const { task } = service.health;
   const loaded = stories(
     task ? `task/${task}` : `service/${service.id}`,
-    `${service.revision} ${service.update} ${service.tasks[0]?.time}`,
+    `${service.revision} ${service.update} ${service.health.code} ${service.tasks[0]?.time}`,
   );
   return html`<div id="why">
-    <h3>Why <span class="dim">${task && `${loaded.value?.subject ?? ""} ${loaded.value?.reason ?? ""}`}</span></h3>
+    <h3>Why <span class="dim">${task && loaded.value && cause(loaded.value, service)}</span></h3>
     ${pending(loaded)}
     <dl>
       ${loaded.value?.because.map(
@@ -39,8 +41,31 @@ export function story(service) {
             <dd>${line.text}</dd>`,
       )}
     </dl>
+    ${remedy(loaded.value)}
   </div>`;
 }
+
+/**
+ * Leaves out what the verdict above it says already.
+ * @type {(story: Story, service: Service) => string}
+ */
+const cause = ({ subject, reason }, { health }) =>
+  !reason || health.reason.includes(reason) ? subject : `${subject}: ${reason}`;
+
+/** @param {Story | undefined} story */
+const remedy = (story) =>
+  story?.next.length
+    ? html`<div id="remedy">
+        <h3>What to do</h3>
+        ${differences(story.next)}
+      </div>`
+    : "";
+
+/** @param {Node} node */
+export const nodeRemedy = (node) =>
+  isTroubled(node) && !state.past
+    ? remedy(stories(`node/${node.id}`, `${node.health.reason} ${node.availability}`).value)
+    : "";
 
 /**
  * What is kept of the service's failed tasks, the newest first.
