@@ -93,6 +93,11 @@ public final class Daemon implements AutoCloseable {
   private volatile Optional<ImageCleanup> cleanup = Optional.empty();
   private Router routes = Router.builder().build();
 
+  static {
+    // For every JVM that has a daemon, also one that creates a start-up cache.
+    CarrierWatchdog.start(Duration.ofSeconds(5));
+  }
+
   private Daemon(DaemonOptions options) {
     this.options = options;
   }
@@ -107,7 +112,6 @@ public final class Daemon implements AutoCloseable {
     AtomicReference<@Nullable Daemon> running = new AtomicReference<>();
     Thread stop = new Thread(() -> stop(running.get()), "skep-stop");
     Runtime.getRuntime().addShutdownHook(stop);
-    CarrierWatchdog.start(Duration.ofSeconds(5));
     try {
       running.set(start(options));
     } finally {

@@ -27,6 +27,14 @@ final class CarrierWatchdogTest {
     }
   }
 
+  @Test
+  void aJvmThatOnlyEmbedsDaemonsIsWatchedToo() throws ClassNotFoundException {
+    Class.forName(Daemon.class.getName());
+    assertThat(Thread.getAllStackTraces().keySet())
+        .map(Thread::getName)
+        .contains("carrier-watchdog");
+  }
+
   static final class Deadlock {
     private static final CompletableFuture<String> AWAITED = new CompletableFuture<>();
 
