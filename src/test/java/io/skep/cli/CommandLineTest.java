@@ -415,8 +415,7 @@ final class CommandLineTest {
             "{\"status\":\"degraded\",\"message\":\"Start it.\","
                 + "\"parts\":{\"api\":\"ok\",\"engine\":\"Start it.\"}}"));
     assertThat(run("health"))
-        .isEqualTo(new Said(1, "engine       Start it.\nNext: skep doctor\n", ""));
-    assertThat(run("health", "--all").out()).contains("api          ok\n");
+        .isEqualTo(new Said(1, "engine       Start it.\napi          ok\nNext: skep doctor\n", ""));
   }
 
   @Test
@@ -435,7 +434,9 @@ final class CommandLineTest {
         .containsExactly(
             "node         m3 is failing: it is down",
             "ok           This node is healthy.",
+            "managers     ok",
             "Next: systemctl start skep");
+    assertThat(run("health", "--all").out()).containsPattern("duty +a +running");
   }
 
   @Test

@@ -37,9 +37,7 @@ public final class HealthCommand implements Callable<Integer> {
   @Option(names = "--services", description = "judge all services")
   boolean allServices;
 
-  @Option(
-      names = "--all",
-      description = "also list the components and the leader's duties that are healthy")
+  @Option(names = "--all", description = "also list the leader's control loops that are healthy")
   boolean all;
 
   @Override

@@ -40,9 +40,8 @@ record HealthLines(PrintWriter out, ApiClient api) {
                   : "."));
     }
     health.path("warnings").forEach(each -> line("warning", each.asText()));
-    if (all) {
-      parts.getOrDefault(true, List.of()).forEach(part -> line(part.getKey(), OK));
-    }
+    // Scripts look for these lines.
+    parts.getOrDefault(true, List.of()).forEach(part -> line(part.getKey(), OK));
     health
         .path("duties")
         .valueStream()
