@@ -18,13 +18,11 @@ public final class MoveCourse {
   private static final int PATIENCE = 240;
 
   private final ApiClient api;
-  private final PrintWriter out;
   private final MoveText text;
 
   /** Prints its words for people to this writer. */
   public MoveCourse(ApiClient api, PrintWriter out) {
     this.api = api;
-    this.out = out;
     this.text = new MoveText(out);
   }
 
