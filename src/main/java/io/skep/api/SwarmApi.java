@@ -57,11 +57,8 @@ public final class SwarmApi {
     new VolumeChanges(new Gate(lifecycle), keyMemory).addTo(routes);
   }
 
-  /** A dry run stays on this manager, so that it takes no time from the leader. */
   private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
-    Handler real = gate.leading(keyed.once(handler));
-    Handler tried = gate.reading(handler);
-    return request -> (request.isDryRun() ? tried : real).handle(request);
+    return gate.changing(keyed.once(handler), handler);
   }
 
   private static void addObjects(

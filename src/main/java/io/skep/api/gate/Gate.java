@@ -137,6 +137,16 @@ public final class Gate {
   }
 
   /**
+   * Runs a change on the leader, and its dry run here: that takes no time from the leader, and one
+   * of an earlier release cannot mistake it for the change.
+   */
+  public Handler changing(Handler change, Handler dryRun) {
+    Handler real = leading(change);
+    Handler tried = reading(dryRun);
+    return request -> (request.isDryRun() ? tried : real).handle(request);
+  }
+
+  /**
    * Wraps a handler so that it runs on the leader. On a node that is not a manager, it runs locally
    * and reports the error.
    */

@@ -51,12 +51,9 @@ public final class PromotionRoutes {
     routes.post("/skep/v1/stacks/{name}/promote", handler(PromotionRoutes::stack));
   }
 
-  /** A dry run stays on this manager: a leader of an earlier release would carry it out. */
   private Handler handler(Mutations.OfObject promotion) {
     Handler handler = Mutations.ofObject(gate, EntityKind.SERVICE, promotion);
-    Handler real = gate.leading(handler);
-    Handler tried = gate.reading(handler);
-    return request -> (request.isDryRun() ? tried : real).handle(request);
+    return gate.changing(handler, handler);
   }
 
   /** Returns the services of a stack whose canaries wait, by name. */
