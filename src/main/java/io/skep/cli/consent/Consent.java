@@ -36,9 +36,9 @@ public final class Consent {
     ASKS_OR_FAILS
   }
 
-  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
+  /** Returns where a preview goes. */
   public PrintWriter text() {
-    return isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+    return Terminal.text(spec);
   }
 
   private boolean isJson() {

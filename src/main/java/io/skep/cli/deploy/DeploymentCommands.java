@@ -8,6 +8,7 @@ import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
@@ -94,7 +95,7 @@ public final class DeploymentCommands {
       @Mixin ApiClientOptions api,
       @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
     try (ApiClient client = api.connect()) {
-      JsonNode found = new DeploymentWatch(client, RolloutOptions.text(spec, api)).find(which);
+      JsonNode found = new DeploymentWatch(client, Terminal.text(spec)).find(which);
       return DeploymentWatch.exitCode(followed(api, client, found));
     }
   }
@@ -143,8 +144,7 @@ public final class DeploymentCommands {
 
   private JsonNode followed(ApiClientOptions api, ApiClient client, JsonNode deployment) {
     JsonNode end =
-        new DeploymentWatch(client, RolloutOptions.text(spec, api))
-            .untilEnd(deployment.path("id").asText());
+        new DeploymentWatch(client, Terminal.text(spec)).untilEnd(deployment.path("id").asText());
     api.print(spec, end, _ -> {});
     return end;
   }

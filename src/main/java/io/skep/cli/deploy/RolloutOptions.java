@@ -65,11 +65,6 @@ public final class RolloutOptions {
     }
   }
 
-  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
-  static PrintWriter text(CommandSpec command, ApiClientOptions api) {
-    return api.json ? command.commandLine().getErr() : command.commandLine().getOut();
-  }
-
   /** Shows the plan of a request, sends it and follows the deployment; returns the exit code. */
   public int run(
       CommandSpec command,
@@ -82,7 +77,7 @@ public final class RolloutOptions {
         .put("timeout", timeout)
         .put("allowPending", allowPending)
         .put("rollback", !stays);
-    PrintWriter out = text(command, api);
+    PrintWriter out = consent.text();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
     long end =
         System.nanoTime()

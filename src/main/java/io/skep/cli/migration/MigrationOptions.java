@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
+import io.skep.cli.output.Terminal;
 import io.skep.model.socket.SocketPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -47,8 +48,7 @@ final class MigrationOptions {
       throw new CommandFailed("--engine: " + engine + " (expected: this host's engine)");
     }
     MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
-    Progress progress =
-        new Progress(api.json ? command.commandLine().getErr() : command.commandLine().getOut());
+    Progress progress = new Progress(Terminal.text(command));
     try (FileChannel _ = folder.lock();
         ApiClient docker = ApiClient.at(ofEngine).ofEngine();
         ApiClient skep = api.connect()) {

@@ -8,10 +8,10 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
 import io.skep.model.display.Sizes;
 import io.skep.model.json.PlainJson;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -39,10 +39,6 @@ public final class DataCommands {
       usageHelp = true,
       description = "show this help")
   boolean help;
-
-  private static PrintWriter text(CommandSpec spec, ApiClientOptions options) {
-    return options.json ? spec.commandLine().getErr() : spec.commandLine().getOut();
-  }
 
   private static int ended(CommandSpec spec, ApiClientOptions options, JsonNode move) {
     options.print(spec, move, _ -> {});
@@ -76,7 +72,7 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveCourse course = new MoveCourse(api, text(spec, options));
+        MoveCourse course = new MoveCourse(api, Terminal.text(spec));
         JsonNode plan = course.plan("slot=" + UrlText.encode(slot), how);
         boolean refused = !MoveCourse.refused(plan).isEmpty();
         if (refused || !consent.isGiven("Move?", InScript.ASKS_OR_FAILS)) {
@@ -157,7 +153,7 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        return ended(spec, options, new MoveCourse(api, text(spec, options)).follow(move));
+        return ended(spec, options, new MoveCourse(api, Terminal.text(spec)).follow(move));
       }
     }
   }
@@ -176,7 +172,7 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveCourse course = new MoveCourse(api, text(spec, options));
+        MoveCourse course = new MoveCourse(api, Terminal.text(spec));
         JsonNode found = course.get(move);
         String id = found.path("id").asText();
         if (!consent.allows("cancel the move " + id + " from " + found.at("/from/name").asText())) {

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -53,6 +54,14 @@ public final class Terminal extends PrintWriter {
   public static boolean isAttached() {
     Console console = System.console();
     return console != null && console.isTerminal();
+  }
+
+  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
+  public static PrintWriter text(CommandSpec command) {
+    PrintWriter out = command.commandLine().getOut();
+    return out instanceof Terminal terminal && terminal.isJson
+        ? command.commandLine().getErr()
+        : out;
   }
 
   /** Returns the writer below, for what must pass unchanged. */
