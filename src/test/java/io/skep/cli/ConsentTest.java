@@ -135,4 +135,14 @@ final class ConsentTest {
       assertThat(daemon.skep("subscription", "ls").orThrow()).doesNotContain("old");
     }
   }
+
+  @Test
+  void aTypedCommandAsksAlthoughItsOutputIsPiped() {
+    daemon.skep("subscription", "create", "piped").orThrow();
+    String line = "skep subscription rm piped 2>&1 | cat";
+    assertThat(typed(line, "n").out()).contains("[y/N]", "nothing was changed");
+    assertThat(daemon.skep("subscription", "ls").orThrow()).contains("piped");
+    typed(line, "y").orThrow();
+    assertThat(daemon.skep("subscription", "ls").orThrow()).doesNotContain("piped");
+  }
 }

@@ -22,10 +22,12 @@ final class Caller {
    * leader has what was typed: this command, perhaps after a word such as sudo, or else a script.
    */
   static boolean isPerson() {
-    if (!Terminal.isAttached()) {
-      return false;
-    }
     try {
+      if (!Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
+          .toString()
+          .matches("/dev/(pts/|tty|hvc|console).*")) {
+        return false;
+      }
       Status leader = Status.of("self").leader();
       // sudo may run its command in a group of its own, on a terminal of its own.
       while (leader.isChildOf("sudo")) {
@@ -33,7 +35,7 @@ final class Caller {
       }
       return !leader.isChildOf("sshd") && SKEP.matcher(read(leader.group(), "cmdline")).find();
     } catch (IOException _) {
-      return true; // On a system without /proc, the terminal is all that is known.
+      return Terminal.isAttached(); // Without /proc, that is all that is known.
     }
   }
 

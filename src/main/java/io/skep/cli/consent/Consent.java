@@ -4,7 +4,10 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -63,9 +66,14 @@ public final class Consent {
     if (yes) {
       return true;
     }
-    boolean asksScripts = script == InScript.ASKS_OR_ACTS || script == InScript.ASKS_OR_FAILS;
-    if (asksScripts ? Terminal.isAttached() : Caller.isPerson()) {
-      if (!agrees(text(), question)) {
+    boolean asks =
+        switch (script) {
+          case ACTS -> Caller.isPerson();
+          case PREVIEWS -> Terminal.isAttached() && Caller.isPerson(); // not in front of a pager
+          case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || Caller.isPerson();
+        };
+    if (asks) {
+      if (!(Terminal.isAttached() ? agrees(text(), question) : agreesBesidePipe(question))) {
         throw new CommandFailed("nothing was changed");
       }
       return true;
@@ -110,8 +118,21 @@ public final class Consent {
     }
     out.print(question + " [y/N] ");
     out.flush();
-    return String.valueOf(Objects.requireNonNull(System.console()).readLine())
-        .strip()
-        .matches("(?i)y|yes");
+    return isYes(String.valueOf(Objects.requireNonNull(System.console()).readLine()));
+  }
+
+  /** Java has no console while the output is redirected. */
+  private boolean agreesBesidePipe(String question) {
+    text().flush();
+    try (RandomAccessFile terminal = new RandomAccessFile("/dev/tty", "rw")) {
+      terminal.write((question + " [y/N] ").getBytes(StandardCharsets.UTF_8));
+      return isYes(String.valueOf(terminal.readLine()));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static boolean isYes(String answer) {
+    return answer.strip().matches("(?i)y|yes");
   }
 }
