@@ -11,6 +11,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.ServiceSpec;
@@ -78,6 +79,29 @@ final class RemedyTest {
     Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
     assertThat(story.health().reason()).endsWith("out of memory at its limit of 16 MiB");
     assertThat(story.next().getLast()).startsWith("docker service update --limit-memory 32M web");
+  }
+
+  @Test
+  void aLostBuildIsBuiltAgain() {
+    PinnedImage built = new PinnedImage("web:2", "sha256:" + "a".repeat(64));
+    deploy(web("web:1").build());
+    deploy(web(built.reference()).build());
+    TaskId task =
+        swarm.view().tasksOf(WEB).stream()
+            .filter(id -> swarm.view().task(id).orElseThrow().value().isWanted())
+            .findFirst()
+            .orElseThrow();
+    MemoryLog log = log();
+    String error =
+        "No such image: %1$s: the pull failed: no node has the image %1$s".formatted(built.tag());
+    TaskStatus lost =
+        new TaskStatus(
+            swarm.clock().instant(), TaskState.REJECTED, "preparing", error, null, null, null);
+    log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(lost)));
+    assertThat(new Asking(log, swarm.clock().instant(), Sight.ALL).why("web").next())
+        .singleElement()
+        .asString()
+        .startsWith("skep deploy --build shop");
   }
 
   @Test

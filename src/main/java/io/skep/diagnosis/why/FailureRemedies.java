@@ -5,10 +5,12 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskOutcome;
 import io.skep.model.display.PlainText;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.container.ImageName;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +27,16 @@ record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
 
   static FailureRemedies of(SwarmView view, Task task, Service service) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
+    if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
+      // No registry has it, and earlier builds were on the same hosts.
+      String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
+      return new FailureRemedies(
+          List.of(
+              "skep deploy --build "
+                  + ShellWords.quoted(stack)
+                  + "  # with its files and options; builds the image again"),
+          false);
+    }
     return LostPayloads.advice(error, task.spec(), service.name(), service.spec().taskTemplate())
         .map(fixes -> new FailureRemedies(fixes, false))
         .orElseGet(
