@@ -213,9 +213,7 @@ final class NodeMonitor {
               .filter(it -> NodeRole.MANAGER.is(it.spec().role()) && it.managerStatus() == null)
               .isPresent();
       String message =
-          isPromoted
-              ? "it is becoming a manager; its tasks run on"
-              : "its daemon was stopped; " + NodeStatus.KEPT;
+          isPromoted ? NodeStatus.PROMOTED : "its daemon was stopped; " + NodeStatus.KEPT;
       status(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
     }
   }

@@ -100,6 +100,9 @@ final class NodeFaults {
     if (NodeStatus.LEFT_BY_RESTORE.equals(node.status().message())) {
       return "it belongs to the swarm before the restore; remove it: " + remove;
     }
+    if (NodeStatus.PROMOTED.equals(node.status().message())) {
+      return "wait until the promotion has ended, and check again";
+    }
     boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
     return "start its daemon"
         + (wasForced && node.managerStatus() == null

@@ -26,6 +26,9 @@ public record NodeStatus(
   /** The message of a node that is down because it has left. */
   public static final String LEFT = "node left the swarm";
 
+  /** The message of a worker between its promotion and its first session as a manager. */
+  public static final String PROMOTED = "it is becoming a manager; its tasks run on";
+
   /** Creates a status. */
   public NodeStatus(NodeState state, @Nullable String message, @Nullable String address) {
     this(state.toString(), message, address);
