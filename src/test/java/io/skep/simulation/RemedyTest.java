@@ -84,7 +84,6 @@ final class RemedyTest {
   @Test
   void aLostBuildIsBuiltAgain() {
     PinnedImage built = new PinnedImage("web:2", "sha256:" + "a".repeat(64));
-    deploy(web("web:1").build());
     deploy(web(built.reference()).build());
     TaskId task =
         swarm.view().tasksOf(WEB).stream()
