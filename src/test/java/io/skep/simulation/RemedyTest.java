@@ -13,6 +13,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
@@ -166,6 +167,24 @@ final class RemedyTest {
     for (String name : List.of("shop", "web", "web.1", "n1")) {
       assertThat(why(name).next()).as(name).isEmpty();
     }
+  }
+
+  @Test
+  void aDatabaseWhoseNodeWasRemovedHasTwoWaysOut() {
+    ServiceSpec database = pinned().mounting(Specs.volume("data"));
+    deploy(database.withLabel(DataPolicy.LABEL, "never"));
+    first.powerOff();
+    run(40);
+    swarm.log().node(first.id(), new NodeCommand.RemoveNode(true), swarm.user());
+    run(40);
+    allSay("waiting for n1 (removed from the swarm)", "docker swarm join-token worker");
+    assertThat(why("web").next())
+        .anyMatch(it -> it.contains("--label-add io.skep.data.move=0s web"));
+
+    deploy(database.withLabel(DataPolicy.LABEL, "0s"));
+    assertThat(why("web").next().getLast()).contains("--constraint-rm node.hostname==n1");
+    deploy(web("web:1").mounting(Specs.volume("data")).withLabel(DataPolicy.LABEL, "0s"));
+    assertThat(why("web").report().reason()).contains("1 of 1");
   }
 
   @Test

@@ -6,7 +6,9 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeStatus;
 import io.skep.model.NodeId;
+import io.skep.model.SlotData;
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -42,10 +44,10 @@ final class NodeRemedies {
     String name = ShellWords.node(view, id);
     String host = PlainText.line(new DisplayNames(view).node(id));
     if (isGone(node)) {
-      return List.of(
-          "docker swarm join-token worker  # prints the command with which "
-              + host
-              + " joins as a new node");
+      String remove = "docker node rm " + name + "  # removes its old entry";
+      return NodeRole.MANAGER.is(node.spec().role())
+          ? List.of(join(host), "docker node demote " + name, remove)
+          : List.of(join(host), remove);
     }
     if (!node.isReady() && !HealthVerdict.ofNode(node, 0).isTroubled()) {
       return List.of("docker node ls  # shows when the change is over");
@@ -65,6 +67,24 @@ final class NodeRemedies {
         ? List.of()
         : List.of(
             "docker node update --availability active " + name + "  # lets it take tasks again");
+  }
+
+  static String join(String host) {
+    return "docker swarm join-token worker  # prints the command with which "
+        + PlainText.line(host)
+        + " joins as a new node";
+  }
+
+  /** Whether no node of the swarm is on the host that has these data. */
+  static boolean hasLeft(SwarmView view, SlotData.Home home) {
+    DisplayNames names = new DisplayNames(view);
+    return view.nodes().entrySet().stream()
+        .filter(each -> !isGone(each.getValue().value()))
+        .noneMatch(
+            each ->
+                each.getKey().equals(home.node())
+                    || home.isOn(
+                        names.node(each.getKey()), each.getValue().value().status().address()));
   }
 
   /** Whether starting its daemon would not bring it back. */

@@ -12,6 +12,8 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
@@ -102,7 +104,8 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                       + DisplayNames.brief(taskId.value())
                       + "  # shows what each node lacks"),
               (task.status().isWaiting()
-                      ? NodeRemedies.ofFirst(inquiry, last.stream()).orElse(List.of())
+                      ? NodeRemedies.ofFirst(inquiry, last.stream())
+                          .orElseGet(() -> ofLostHome(task))
                       : withRoom(task, last))
                   .stream())
           .toList();
@@ -125,6 +128,22 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                             ? FailureRemedies.look(inquiry.view(), task)
                             : tasks()),
                     service().hasPaused()));
+  }
+
+  /** The host with the data is not in the swarm. The remedy that keeps them comes last. */
+  private List<String> ofLostHome(Task task) {
+    String giveUp =
+        "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
+            .formatted(DataPolicy.LABEL, service().name());
+    return inquiry.view().shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
+        .findFirst()
+        .filter(home -> NodeRemedies.hasLeft(inquiry.view(), home))
+        .map(
+            home ->
+                home.isNamed()
+                    ? List.of(NodeRemedies.join(home.hostname()))
+                    : List.of(giveUp, NodeRemedies.join(home.hostname())))
+        .orElse(List.of());
   }
 
   /** A drain is wanted, and a node is not to blame for a program that has failed. */
