@@ -48,10 +48,11 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
         .orElse(List.of());
   }
 
-  Optional<String> quorumWarning(ApiRequest request) {
+  /** Without a leader, nobody counts the managers that are reachable, so all are named. */
+  Optional<String> quorumWarning(ApiRequest request, boolean hasLeader) {
     return view.get()
         .filter(_ -> rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.NODE)))
-        .flatMap(Troubles::ofQuorum);
+        .flatMap(now -> hasLeader ? Troubles.ofQuorum(now) : Troubles.ofMissingLeader(now));
   }
 
   boolean seesAllServices(ApiRequest request) {

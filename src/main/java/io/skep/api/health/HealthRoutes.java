@@ -83,10 +83,8 @@ public final class HealthRoutes {
               duties
                   .get()
                   .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));
-              // Without a leader, nobody keeps that count.
               sight
-                  .quorumWarning(request)
-                  .filter(_ -> Health.OK.equals(parts.get("leader")))
+                  .quorumWarning(request, Health.OK.equals(parts.get("leader")))
                   .ifPresent(warning -> json.withArrayProperty("warnings").add(warning));
               addVerdicts(json, "nodes", sight.troubledNodes(request));
               addVerdicts(json, "services", sight.troubled(request).entrySet());

@@ -59,7 +59,11 @@ public final class HealthCommand implements Callable<Integer> {
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;
     } catch (CommandFailed e) {
-      throw NoLeader.advised(e);
+      String said = String.valueOf(e.getMessage());
+      throw said.contains("lacks read:swarm")
+          ? new CommandFailed(
+              said + "; for your own services, run: skep health --services", e.status())
+          : NoLeader.advised(e);
     }
   }
 }

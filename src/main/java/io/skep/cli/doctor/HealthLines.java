@@ -34,10 +34,12 @@ record HealthLines(PrintWriter out, ApiClient api) {
     if (broken.isEmpty()) {
       line(
           OK,
-          "This node is healthy"
-              + (troubled.isEmpty() && health.path("parts").has("leader")
-                  ? ", and reports no fault of another node or of a service."
-                  : "."));
+          !troubled.isEmpty()
+              ? "The daemon and the engine of this node work."
+              : "This node is healthy"
+                  + (health.path("parts").has("leader")
+                      ? ", and reports no fault of another node or of a service."
+                      : "."));
     }
     health.path("warnings").forEach(each -> line("warning", each.asText()));
     // Scripts look for these lines.

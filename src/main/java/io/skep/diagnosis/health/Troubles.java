@@ -1,5 +1,6 @@
 package io.skep.diagnosis.health;
 
+import io.skep.audit.history.DisplayNames;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.model.limit.Limits;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes what keeps a manager from doing its work, and what to do about it. */
 public final class Troubles {
@@ -73,5 +75,23 @@ public final class Troubles {
         : Optional.of(
             "Only %s of %s managers are reachable, and the swarm needs %s."
                 .formatted(left, managers.size(), quorum));
+  }
+
+  /** Names the managers that a leader needs, as far as this view knows them. */
+  public static Optional<String> ofMissingLeader(SwarmView view) {
+    DisplayNames names = new DisplayNames(view);
+    List<String> managers =
+        view.nodes().entrySet().stream()
+            .flatMap(
+                node ->
+                    Stream.ofNullable(node.getValue().value().managerStatus())
+                        .map(status -> names.node(node.getKey()) + " (" + status.address() + ")"))
+            .sorted()
+            .toList();
+    return managers.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            "A leader needs %d of these managers: %s."
+                .formatted(managers.size() / 2 + 1, String.join(", ", managers)));
   }
 }
