@@ -66,7 +66,8 @@ final class LastOutputTest {
         .contains("Last output of web.1." + first.substring(0, 7), "    | password=hunter2\n")
         .doesNotContain("luck");
     assertThat(manager.skep("why", "web").orThrow())
-        .contains("Last output of web.1." + second.substring(0, 7));
+        .containsSubsequence(
+            "An earlier failure", "Last output of web.1." + second.substring(0, 7));
     assertThat(manager.skep("output", first).orThrow()).contains("hunter2").doesNotContain("luck");
     assertThat(manager.skep("output", "web.1").orThrow()).containsSubsequence("hunter2", "luck");
     assertThat(manager.skep("output", "web.1 (" + first.substring(0, 7) + ")").orThrow())

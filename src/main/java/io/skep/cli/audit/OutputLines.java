@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** Adds the last output of failed tasks to other answers. */
 final class OutputLines {
   private static final int IN_WHY = 10;
+  private static final int OF_EARLIER = 3;
   private static final String NO_RIGHT = "needs the right logs:service";
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
@@ -57,7 +58,11 @@ final class OutputLines {
     }
     Optional<JsonNode> task = concerned(story, kept.path("tasks"));
     if (task.isPresent()) {
-      boolean all = TaskLines.print(out, "  ", task.get(), IN_WHY);
+      boolean isEarlier = !failed && isEarlier(story, task.get());
+      if (isEarlier) {
+        out.println("  An earlier failure, which may be unrelated:");
+      }
+      boolean all = TaskLines.print(out, "  ", task.get(), isEarlier ? OF_EARLIER : IN_WHY);
       if (!ofDeployment && (!all || kept.path("tasks").size() > 1)) {
         out.println("  More: skep output " + kept.path("name").asText());
       }
@@ -85,6 +90,14 @@ final class OutputLines {
         .flatMap(id -> tasks.valueStream().filter(task -> task.path("task").equals(id)))
         .findFirst()
         .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
+  }
+
+  /** Whether the story is about a fault of other tasks, for whose cause this would be taken. */
+  private static boolean isEarlier(JsonNode story, JsonNode task) {
+    return story.at("/health/state").asText().matches("failing|degraded")
+        && !story.has("deployment")
+        && !story.at("/health/task").equals(task.path("task"))
+        && !story.path("reason").asText().contains("exited with code");
   }
 
   private static Instant time(JsonNode of) {
