@@ -125,11 +125,14 @@ public final class EventFilter implements Predicate<LoggedEvent> {
     String whole = event.recorded().meta().principal().toString();
     String name = event.recorded().meta().principal().name();
     String anywhere = name.replaceFirst("@[^@.]*$", "");
+    String user = anywhere.replaceFirst("\\(\\d+\\)$", "");
     return whole.equals(wanted)
         || whole.startsWith(wanted + "@")
         || name.equals(wanted)
         || anywhere.equals(wanted)
         || (event.recorded().meta().principal().isTask() && anywhere.startsWith(wanted + "."))
-        || anywhere.replaceFirst("\\(\\d+\\)$", "").equals(wanted);
+        || user.equals(wanted)
+        // As in grants.
+        || (whole.startsWith("user:") && wanted.equals("unix:" + user));
   }
 }

@@ -92,6 +92,7 @@ final class EventFilterTest {
     assertThat(shown(null, "root", null)).containsExactly(1L);
     assertThat(shown(null, "root(0)", null)).containsExactly(1L);
     assertThat(shown(null, "user:root(0)", null)).containsExactly(1L);
+    assertThat(shown(null, "unix:eve", null)).containsExactly(2L, 6L, 8L);
     assertThat(shown(null, "eve", null)).containsExactly(2L, 6L, 8L);
     assertThat(shown(null, "user:eve(1000)", null)).containsExactly(2L, 6L, 8L);
     assertThat(shown(null, "user:eve(1000)@m2", null)).containsExactly(8L);
