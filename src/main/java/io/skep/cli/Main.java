@@ -130,6 +130,16 @@ public final class Main {
   }
 
   private static int run(CommandLine.ParseResult parsed) {
+    // With --help, the parser accepts any word.
+    if (!parsed.hasSubcommand()
+        && parsed.unmatched().stream()
+            .limit(1)
+            .anyMatch(
+                word ->
+                    !word.equals("help")
+                        && CommandList.ALL.stream().noneMatch(it -> it.name().equals(word)))) {
+      throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
+    }
     boolean asked = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
     if (!parsed.hasSubcommand() && !asked) {
       parsed.commandSpec().commandLine().usage(System.out);

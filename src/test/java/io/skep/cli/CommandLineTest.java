@@ -433,7 +433,7 @@ final class CommandLineTest {
     assertThat(run("health").out().lines())
         .containsExactly(
             "node         m3 is failing: it is down",
-            "ok           This node is healthy.",
+            "ok           The daemon and the engine of this node work.",
             "managers     ok",
             "Next: systemctl start skep");
     assertThat(run("health", "--all").out()).containsPattern("duty +a +running");
@@ -469,6 +469,26 @@ final class CommandLineTest {
     Said said = execute(line.split(" "));
     assertThat(said.exit()).isEqualTo(1);
     assertThat(said.err()).startsWith("skep: ").hasLineCount(1);
+  }
+
+  @Test
+  void theHelpOfAMisspeltCommandIsAnError() {
+    assertThat(execute("dran", "--help").err()).contains("'dran', did you mean 'drain'?");
+  }
+
+  @Test
+  void aServiceWithoutItsStackGetsAHint() {
+    answers.put("/services", new Answer(200, "[{\"Spec\":{\"Name\":\"shop_web\"}}]"));
+    assertThat(run("why", "web").err()).endsWith("did you mean shop_web?\n");
+    answers.put("/skep/v1/events", new Answer(200, ": hello\n\n"));
+    assertThat(run("log", "--service", "web").err()).contains("no event of web", "STACK_NAME");
+    assertThat(run("log", "--service", "web", "--after", "7")).isEqualTo(new Said(0, "", ""));
+  }
+
+  @Test
+  void aTeamIsToldWhichHealthItMayAskFor() {
+    answers.put("/skep/v1/health", new Answer(403, "{\"message\":\"unix:a lacks read:swarm\"}"));
+    assertThat(run("health").err()).endsWith("skep health --services\n");
   }
 
   @Test

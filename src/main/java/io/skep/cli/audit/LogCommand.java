@@ -126,6 +126,7 @@ public final class LogCommand implements Callable<Integer> {
   private final Clock begun = Clock.fixed(clock.instant(), clock.getZone());
 
   private boolean anythingRead;
+  private boolean anythingMatched;
 
   /** The last lines so far, while the tail is being looked for; else null. */
   private @Nullable Deque<String> held;
@@ -138,7 +139,18 @@ public final class LogCommand implements Callable<Integer> {
           "--tail: " + tail + " (expected: all, or a number from 0 to " + LONGEST_TAIL + ")");
     }
     held = isAll ? null : new ArrayDeque<>();
-    return archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
+    boolean isWholeLog = after == 0 && since == null && until == null && !tail.equals("0");
+    int exit = archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
+    String name = service == null ? object : service;
+    if (isWholeLog && !anythingMatched && name != null && !apiClientOptions.json) {
+      var _ =
+          isFine(
+              Optional.of(
+                  "no event of "
+                      + name
+                      + " matches; the objects of a stack are called STACK_NAME"));
+    }
+    return exit;
   }
 
   /**
@@ -301,6 +313,7 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   private void print(String id, String data) {
+    anythingMatched = true;
     try {
       String line = apiClientOptions.json ? data : EventLine.of(PlainJson.MAPPER.readTree(data));
       if (held == null) {

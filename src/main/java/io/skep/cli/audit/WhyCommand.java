@@ -113,10 +113,28 @@ public final class WhyCommand implements Callable<Integer> {
       String said = String.valueOf(e.getMessage());
       String lost = said.contains(" (what ") ? said.substring(said.lastIndexOf(" (what ")) : "";
       String hint =
-          id.matches("[0-9a-z]{8}-[0-9]+") ? "; for a request, use 'skep log --request'" : "";
+          id.matches("[0-9a-z]{8}-[0-9]+")
+              ? "; for a request, use 'skep log --request'"
+              : meant(apiClient);
       throw new CommandFailed(
           "no task, service, stack, node, volume or container is called " + id + lost + hint,
           NOT_FOUND);
+    }
+  }
+
+  /** People call a service by its name in the Compose file. */
+  private String meant(ApiClient apiClient) {
+    try {
+      return apiClient
+          .get("/services")
+          .valueStream()
+          .map(service -> service.at("/Spec/Name").asText())
+          .filter(name -> name.endsWith("_" + id))
+          .min(String::compareTo)
+          .map(name -> "; did you mean " + name + "?")
+          .orElse("");
+    } catch (CommandFailed _) {
+      return "";
     }
   }
 }
