@@ -42,9 +42,10 @@ final class NodeFaults {
         .toList();
   }
 
-  /** The faults of nodes that are down or lack something. */
+  /** The faults of nodes that are down or lack something. A promotion is no fault. */
   List<NetworkFault> ofNodes() {
     return view.nodes().entrySet().stream()
+        .filter(node -> !NodeStatus.PROMOTED.equals(node.getValue().value().status().message()))
         .flatMap(node -> fault(node.getKey(), node.getValue().value()).stream())
         .toList();
   }
@@ -99,9 +100,6 @@ final class NodeFaults {
             : "docker node demote " + id + " && docker node rm --force " + id;
     if (NodeStatus.LEFT_BY_RESTORE.equals(node.status().message())) {
       return "it belongs to the swarm before the restore; remove it: " + remove;
-    }
-    if (NodeStatus.PROMOTED.equals(node.status().message())) {
-      return "wait until the promotion has ended, and check again";
     }
     boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
     return "start its daemon"

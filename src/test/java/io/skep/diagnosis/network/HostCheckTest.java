@@ -70,6 +70,15 @@ final class HostCheckTest {
   }
 
   @Test
+  void aNodeThatIsBeingPromotedIsNeitherProbedNorBlamed() {
+    NodeStatus promoted = new NodeStatus(NodeState.UNKNOWN, NodeStatus.PROMOTED, "192.0.2.1");
+    world.node("n1", new JoinNode(Specs.node("active"), null, promoted, null));
+    assertThat(world.view().nodes()).hasSize(1);
+    assertThat(new NodeFaults(world.view()).able()).isEmpty();
+    assertThat(new NodeFaults(world.view()).ofNodes()).isEmpty();
+  }
+
+  @Test
   void nodesOfEarlierReleasesAreNamedAndNotAsked() {
     join(1, Release.CURRENT);
     join(2, Release.SECOND);
