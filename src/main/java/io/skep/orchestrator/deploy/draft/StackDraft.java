@@ -170,11 +170,15 @@ public final class StackDraft {
     String name = String.valueOf(spec.name());
     Optional<String> existing = view.shared().named(EntityKind.NETWORK, name);
     if (existing.isPresent()) {
-      if (!requireNonNull(view.shared().networks().get(new NetworkId(existing.get())))
-          .value()
-          .spec()
-          .equals(spec)) {
-        warnings.add("network " + name + " exists with other settings, and stays as it is");
+      NetworkSpec present =
+          requireNonNull(view.shared().networks().get(new NetworkId(existing.get())))
+              .value()
+              .spec();
+      List<String> differences = NetworkDifferences.between(present, spec);
+      if (!differences.isEmpty()) {
+        warnings.add(
+            "network %s exists with other settings (%s), and stays as it is"
+                .formatted(name, String.join(", ", differences)));
       }
     } else if (!request.spans()) {
       problems.add(
