@@ -148,9 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
                 .formatted(
                     (file == null ? from : file) + (when.isEmpty() ? "" : " at " + when),
                     to,
-                    takeOver
-                        ? "takes over the old one's workers"
-                        : "is separate from the old one"))) {
+                    relation()))) {
       return 0;
     }
     Instant now = Instant.now();
@@ -168,13 +166,15 @@ final class RestoreCommand implements Callable<Integer> {
               advertise,
               takeOver,
               drain);
-      print(
+      Restored restored =
           SwarmRestore.restore(
               request,
               Settings.load(config).all(),
               key(err),
               new Meta(now, user(), cause(request.moment())),
-              (step, events, all) -> progress.events(step.toString(), events, all)));
+              (step, events, all) -> progress.events(step.toString(), events, all));
+      progress.clear();
+      print(restored);
       return 0;
     } catch (CommandFailed
         | CopyFailedException
@@ -188,6 +188,10 @@ final class RestoreCommand implements Callable<Integer> {
         Directories.delete(target);
       }
     }
+  }
+
+  private String relation() {
+    return takeOver ? "takes over the old one's workers" : "is separate from the old one";
   }
 
   private SwarmRestore.Source source() {
@@ -271,6 +275,7 @@ final class RestoreCommand implements Callable<Integer> {
                               ? " was removed since: its content is destroyed"
                               : " has no content, as the export has no keys")));
       if (consent.dryRun) {
+        out.println("The result would be a swarm that " + relation() + ".");
         out.println("Nothing was changed.");
         return;
       }

@@ -120,7 +120,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     host.progress()
         .say(
             record.movesFirst()
-                ? "Docker Swarm runs again"
+                ? "Docker Swarm runs again, and is starting its tasks"
                 : "This host is back; 'skep migrate back' on the first manager starts its tasks");
     return plan;
   }

@@ -49,7 +49,9 @@ final class MigrateFinishCommand implements Callable<Integer> {
         record.filter(HostRecord::movesFirst).map(host::file).filter(SavedSwarmFile::exists);
     Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
     saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
-    if (!consent.allows("end the way back to Docker Swarm on all hosts", InScript.ASKS_OR_FAILS)) {
+    if (!consent.allows(
+        "delete Docker Swarm's state on all hosts and the saved secrets, which ends the way back",
+        InScript.ASKS_OR_FAILS)) {
       return;
     }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));

@@ -40,6 +40,11 @@ public final class ProgressLine implements AutoCloseable {
 
   @Override
   public void close() {
+    clear();
+  }
+
+  /** Removes the line, so that other text can follow. */
+  public void clear() {
     if (isShown) {
       err.print(EMPTY);
       err.flush();

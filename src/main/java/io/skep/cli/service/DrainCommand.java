@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "drain",
     description =
-        "Move all tasks off a node without downtime: show the plan, then the progress. The exit"
+        "Move all tasks off a node: show the plan, then the progress. The exit"
             + " code is 1 if the drain is cancelled, the deadline stops a task, or a replacement does"
             + " not run.")
 public final class DrainCommand implements Callable<Integer> {
