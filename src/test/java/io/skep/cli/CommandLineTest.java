@@ -486,6 +486,19 @@ final class CommandLineTest {
   }
 
   @Test
+  void psMarksTheContainersOfANodeThatIsDown() {
+    String rows =
+        """
+        {"rows":[{"id":"n1","state":"down"},{"id":"n2","state":"ready"},
+         {"container":"a","name":"web.1","node":"n1","state":"running"},
+         {"container":"b","name":"web.2","node":"n2","state":"running"}]}
+        """;
+    answers.put("/skep/v1/overview", new Answer(200, rows));
+    assertThat(run("ps").out()).containsPattern("web.1.*node down").containsOnlyOnce("node down");
+    assertThat(run("ps", "--json").out()).doesNotContain("node down");
+  }
+
+  @Test
   void aTeamIsToldWhichHealthItMayAskFor() {
     answers.put("/skep/v1/health", new Answer(403, "{\"message\":\"unix:a lacks read:swarm\"}"));
     assertThat(run("health").err()).endsWith("skep health --services\n");

@@ -2,11 +2,14 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.Table;
 import io.skep.model.json.PlainJson;
 import java.util.Comparator;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +42,26 @@ public final class PsCommand implements Runnable {
           .sorted(Comparator.comparing(row -> row.path("name").asText()))
           .forEach(shown::add);
       options.print(
-          spec, shown, Table.of(shown, "container", "name", "image", "host", "state")::print);
+          spec,
+          shown,
+          Table.of(withNodeStates(shown, rows), "container", "name", "image", "host", "state")
+              ::print);
     }
+  }
+
+  /** A task on a node that is down keeps the state that the node last reported. */
+  private static ArrayNode withNodeStates(ArrayNode tasks, JsonNode rows) {
+    Set<JsonNode> down =
+        rows.valueStream()
+            .filter(row -> row.path("state").asText().equals("down"))
+            .map(row -> row.path("id"))
+            .collect(Collectors.toSet());
+    ArrayNode marked = tasks.deepCopy();
+    for (JsonNode task : marked) {
+      if (down.contains(task.path("node")) && task instanceof ObjectNode row) {
+        row.put("state", row.path("state").asText() + " (node down)");
+      }
+    }
+    return marked;
   }
 }
