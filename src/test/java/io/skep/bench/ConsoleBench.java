@@ -39,7 +39,7 @@ public final class ConsoleBench {
   public static void main(String[] args) throws IOException {
     Path dir = Files.createDirectory(Path.of(args[0]).toAbsolutePath());
     try (SimulatedNodes nodes = new SimulatedNodes(dir);
-        ScaleManager manager = new ScaleManager(dir, 1)) {
+        ScaleManager manager = ScaleManager.usual(dir, 1, List.of())) {
       UnixHttp api = manager.api();
       manager.init();
       nodes.growTo(20, manager);

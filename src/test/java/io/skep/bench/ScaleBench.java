@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 
 /**
  * Three real managers with thousands of simulated workers: {@code skep bench-scale DIRECTORY
- * NODES:TASKS... [--beside CHECKOUT]}. The swarm grows to each of the sizes in turn. At the last
- * one the leader is killed, a service is updated, and a tenth of the nodes dies. Prints a row for
- * each step.
+ * NODES:TASKS... [--defaults] [--beside CHECKOUT]}. The swarm grows to each of the sizes in turn.
+ * At the last one the leader is killed, a service is updated, and a tenth of the nodes dies. Prints
+ * a row for each step. Without {@code --defaults}, the managers are tuned for the largest swarms.
  *
  * <p>With {@code --beside}, the same workers then serve managers of another checkout, which {@code
  * mvn package} has built, up to the failover.
@@ -49,6 +49,7 @@ public final class ScaleBench {
   /** Runs the benchmark in a directory that does not exist yet. */
   public static void main(String[] args) throws Exception {
     List<String> words = new ArrayList<>(List.of(args));
+    boolean withDefaults = words.remove("--defaults");
     Optional<String> other = Optional.empty();
     if (words.size() > 2 && words.get(words.size() - 2).equals("--beside")) {
       other = Optional.of(classPathOf(Path.of(words.removeLast())));
@@ -59,12 +60,12 @@ public final class ScaleBench {
       throw new IllegalArgumentException(
           "arguments: "
               + List.of(args)
-              + " (expected: DIRECTORY NODES:TASKS... [--beside CHECKOUT])");
+              + " (expected: DIRECTORY NODES:TASKS... [--defaults] [--beside CHECKOUT])");
     }
     Path dir = Files.createDirectory(Path.of(args[0]).toAbsolutePath());
-    ScaleBench own = run(dir.resolve("own"), CLASS_PATH, sizes, true);
+    ScaleBench own = run(dir.resolve("own"), CLASS_PATH, sizes, true, withDefaults);
     if (other.isPresent()) {
-      ScaleBench theirs = run(dir.resolve("other"), other.get(), sizes, false);
+      ScaleBench theirs = run(dir.resolve("other"), other.get(), sizes, false, withDefaults);
       OUT.printf(
           "beside the other: %.2f of the leader's processor time a task, %.2f of the failover%n",
           own.leaderMillisPerTask / theirs.leaderMillisPerTask,
@@ -87,12 +88,13 @@ public final class ScaleBench {
         .collect(Collectors.joining(":"));
   }
 
-  private static ScaleBench run(Path dir, String classPath, List<String> sizes, boolean whole)
+  private static ScaleBench run(
+      Path dir, String classPath, List<String> sizes, boolean whole, boolean withDefaults)
       throws Exception {
     try (WorkerFleet nodes = new WorkerFleet(Files.createDirectory(dir), whole)) {
       ScaleBench bench = new ScaleBench(nodes);
       try {
-        bench.found(dir, classPath);
+        bench.found(dir, classPath, withDefaults);
         for (String size : sizes) {
           String[] both = size.split(":", 2);
           bench.grow(Integer.parseInt(both[0]), Integer.parseInt(both[1]));
@@ -108,9 +110,9 @@ public final class ScaleBench {
     }
   }
 
-  private void found(Path dir, String classPath) throws IOException {
+  private void found(Path dir, String classPath, boolean withDefaults) throws IOException {
     for (int number = 1; number <= 3; number++) {
-      managers.add(new ScaleManager(dir, number, classPath));
+      managers.add(new ScaleManager(dir, number, classPath, withDefaults));
     }
     managers.get(0).init();
     managers.get(1).join(managers.get(0));

@@ -63,20 +63,18 @@ final class ScaleManager implements AutoCloseable {
   private final String host;
   private final Path folder;
 
-  /** Starts a manager that is in no swarm yet, at a loopback address of its own. */
-  ScaleManager(Path dir, int number) throws IOException {
-    this(dir, number, System.getProperty("java.class.path"));
+  /** Starts the manager of the build on this class path, at a loopback address of its own. */
+  ScaleManager(Path dir, int number, String classPath, boolean withDefaults) throws IOException {
+    this(dir, number, classPath, withDefaults ? launcherOptions() : OPTIONS);
   }
 
-  /** Starts the manager of the build on this class path. */
-  ScaleManager(Path dir, int number, String classPath) throws IOException {
-    this(dir, number, classPath, OPTIONS);
+  private static List<String> launcherOptions() {
+    return List.of(System.getProperty("skep.daemon-flags").strip().split("\\s+"));
   }
 
   /** Starts a manager, or starts it again, as the launcher does and with further options. */
   static ScaleManager usual(Path dir, int number, List<String> more) throws IOException {
-    List<String> options =
-        new ArrayList<>(List.of(System.getProperty("skep.daemon-flags").strip().split("\\s+")));
+    List<String> options = new ArrayList<>(launcherOptions());
     options.addAll(more);
     return new ScaleManager(dir, number, System.getProperty("java.class.path"), options);
   }
