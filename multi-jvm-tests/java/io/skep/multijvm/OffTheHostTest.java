@@ -205,6 +205,27 @@ final class OffTheHostTest {
     }
   }
 
+  /** Some engines forward no query from an internal network. */
+  @Test
+  void aContainerWithoutRulesOfItsOwnFindsNamesInAnInternalNetwork() {
+    docker(0, "network create -d overlay --attachable --internal --subnet 10.9.7.0/24 vault");
+    serve("store --network vault");
+    docker(1, "create --rm --name hasty --network vault --ip 10.9.7.77 busybox sleep 999");
+    await()
+        .atMost(SOON)
+        .until(() -> swarm.run(1, "cat /run/skep-names.json").out().contains("10.9.7.77"));
+    swarm.daemon(1).kill9();
+    try {
+      swarm.host(1).docker().ok("start", "hasty");
+      eventually(() -> assertThat(in("hasty", who("store"))).isEqualTo("[::ffff:10.9.7.77]"));
+      assertThat(in("hasty", "nslookup -type=a www.example.test. 10.9.7.1")).contains("SERVFAIL");
+    } finally {
+      swarm.daemon(1).restart();
+      swarm.host(1).docker().ok("rm", "-f", "hasty");
+      docker(0, "service rm store");
+    }
+  }
+
   @Test
   void aContainerThatRoutesForOthersTakesThemToVirtualIps() {
     docker(

@@ -2,8 +2,10 @@ package io.skep.agent.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.Ipv4Block;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Puts this node's name server into a container's settings, and finds it there again. */
@@ -26,11 +28,29 @@ public final class NodeResolver {
     }
     List<String> servers = EngineOverlay.nameServers(overlays, others, users);
     servers.forEach(host.putArray("Dns")::add);
+    boolean staysClosed =
+        !others
+            && overlays.stream().allMatch(each -> each.network().internal())
+            && (labels.has(TaskLabels.TASK_ID) || host.path("AutoRemove").asBoolean());
+    if (staysClosed) {
+      pastTheEngine(servers.getFirst()).ifPresent(host.withArrayProperty("Dns")::add);
+    }
     labels.put(TaskLabels.RESOLVER, servers.getFirst());
     // An empty value overrides one that a committed image passes on.
     if (!users.isEmpty() || !labels.has(TaskLabels.TASK_ID)) {
       labels.put(TaskLabels.NAME_SERVERS, String.join(",", users));
     }
+  }
+
+  /**
+   * Some engines forward no query of a container that has only internal networks (CVE-2024-29018),
+   * so names would fail until it has its rules. They leave IPv6 servers in its {@code resolv.conf},
+   * and so this form of an IPv4 address. It does not suit a container that may join a local network
+   * later: musl asks all servers at once, and this one does not know the names there.
+   */
+  private static Optional<String> pastTheEngine(String server) {
+    return Ipv4Block.address(server)
+        .map(bits -> "::ffff:%x:%x".formatted(bits >> 16, bits & 0xffff));
   }
 
   /**
