@@ -85,7 +85,8 @@ final class HeldTasksTest {
         awaitText(() -> ps(daemon, "again"), "waiting for the restart delay");
         awaitText(() -> ps(daemon, "db"), "waiting for the container to stop", "previous task");
         awaitText(() -> ps(daemon, "db"), "both would write to volume data", "exit event");
-        assertThat(skep(daemon, "why db")).contains("volume data", "has not stopped", "exit event");
+        assertThat(skep(daemon, "why db"))
+            .contains("volume data", "has not stopped", "exit event", "Next: dmesg");
         assertThat(container(host, "db")).isEqualTo(old);
       }
       awaitText(() -> docker(daemon, "service inspect db"), "update completed");

@@ -56,8 +56,9 @@ public final class WaitReport {
                   Optional.ofNullable(old.nodeId()).map(id -> " on " + names.node(id)).orElse(""),
                   TaskWaits.overdue(view, old, now).orElse(""));
     }
-    if (task.isEmpty() && !reason.contains(" has not started: ")) {
-      reason += service.map(id -> heldUpdate(view, id, now, report.reason())).orElse("");
+    if ((task.isEmpty() || stuck.isPresent()) && !reason.contains(" has not started: ")) {
+      String said = reason;
+      reason += service.map(id -> heldUpdate(view, id, now, said)).orElse("");
     }
     String move = service.map(id -> lastMove(view, id)).orElse("");
     reason += (reason.isEmpty() || move.isEmpty() ? "" : "; ") + move;
@@ -85,7 +86,7 @@ public final class WaitReport {
     return "";
   }
 
-  /** All slots run in these cases, so the report is about none of their tasks. */
+  /** Names a task that waits, where the report is about another one or about none. */
   private static String heldUpdate(SwarmView view, ServiceId id, Instant now, String said) {
     DisplayNames names = new DisplayNames(view);
     Optional<TaskId> waiting = TaskWaits.notStarting(view, id, now);

@@ -114,6 +114,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
       return afterFailure(task, true);
     }
     return ofNode(task)
+        .or(() -> ofUnkillable(task))
         .or(
             () ->
                 task.volumes().stream()
@@ -144,6 +145,20 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     ? List.of(NodeRemedies.join(home.hostname()))
                     : List.of(giveUp, NodeRemedies.join(home.hostname())))
         .orElse(List.of());
+  }
+
+  private Optional<List<String>> ofUnkillable(Task task) {
+    return Optional.ofNullable(task.nodeId())
+        .filter(_ -> String.valueOf(task.status().err()).contains("did not receive an exit event"))
+        .map(
+            node ->
+                inquiry.node(node).isPresent() ? ShellWords.node(inquiry.view(), node) : "its node")
+        .map(
+            host ->
+                List.of(
+                    "dmesg  # on "
+                        + host
+                        + "; repair the disk or mount that the process waits for, or reboot"));
   }
 
   /** A drain is wanted, and a node is not to blame for a program that has failed. */
