@@ -3,6 +3,9 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.access.Sight;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.Revision;
+import io.skep.audit.history.RollbackTarget;
 import io.skep.diagnosis.why.Asking;
 import io.skep.diagnosis.why.Story;
 import io.skep.entity.node.NodeCommand;
@@ -15,6 +18,7 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Ending;
+import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -25,6 +29,7 @@ import io.skep.testdata.MemoryLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +115,16 @@ final class RemedyTest {
       deploy(web(image).build());
     }
     allSay("No such image", "skep rollback web --revision 1");
+    assertThat(offeredByTheDashboard()).contains(1L);
+  }
+
+  @Test
+  void aRevisionWhoseNetworkIsGoneIsNotOffered() {
+    ServiceSpec good = web("web:1").build();
+    deploy(good.withNetworks(List.of(new NetworkAttachment("removed", null, null))));
+    deploy(web("crash:1").build());
+    assertThat(why("web").next()).isNotEmpty().noneMatch(command -> command.contains("rollback"));
+    assertThat(offeredByTheDashboard()).isEmpty();
   }
 
   @Test
@@ -243,6 +258,10 @@ final class RemedyTest {
     Story story = why(name);
     assertThat(story.report().reason()).as(name).containsOnlyOnce(cause);
     assertThat(story.next()).as(name).last().asString().startsWith(remedy);
+  }
+
+  private Optional<Long> offeredByTheDashboard() {
+    return RollbackTarget.of(new EventHistory(log()), swarm.view(), WEB).map(Revision::number);
   }
 
   private Story why(String name) {

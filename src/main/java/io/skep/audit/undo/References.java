@@ -7,6 +7,8 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.LogDriver;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,21 @@ public final class References {
   }
 
   private final Map<String, Record> specs = new HashMap<>();
+
+  /** Whether all that the spec names still exists. */
+  public static boolean allExist(SwarmView view, ServiceSpec spec) {
+    References references = new References();
+    return references
+        .replaced(spec, (kind, id, _) -> isGone(view, kind, id) ? "" : id)
+        .equals(references.replaced(spec, (_, id, _) -> id));
+  }
+
+  /** Whether this network, secret or config has been removed. */
+  public static boolean isGone(SwarmView view, EntityKind kind, String id) {
+    return kind == EntityKind.NETWORK
+        ? Endpoints.idOf(id, view.shared()) == null
+        : view.isGone(kind.persistenceId(id));
+  }
 
   /** Remembers what a service used, as it was then. */
   void remember(ServiceSpec service, Specs then) {

@@ -1,10 +1,8 @@
 package io.skep.diagnosis.why;
 
-import io.skep.model.EntityKind;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.FileTarget;
-import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,18 +46,6 @@ final class LostPayloads {
                 ShellWords.quoted(
                     "source=NEW,target=" + Objects.requireNonNullElse(target, lost.name())),
                 service));
-  }
-
-  /** Whether a secret or config of this spec has been removed. */
-  static boolean anyRemoved(SwarmView view, @Nullable TaskSpec spec) {
-    return uses(spec).stream()
-        .anyMatch(
-            use ->
-                view.shared()
-                    .nameOf(
-                        use.kind().equals("secret") ? EntityKind.SECRET : EntityKind.CONFIG,
-                        String.valueOf(use.id()))
-                    .isEmpty());
   }
 
   private static List<Use> uses(@Nullable TaskSpec spec) {

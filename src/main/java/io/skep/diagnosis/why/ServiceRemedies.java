@@ -3,6 +3,7 @@ package io.skep.diagnosis.why;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.LastRolledOut;
 import io.skep.audit.history.RepeatedSpecs;
+import io.skep.audit.undo.References;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
@@ -294,8 +295,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     .filter(
                         good ->
                             inquiry.reads(good.spec())
-                                && !LostPayloads.anyRemoved(
-                                    inquiry.view(), good.spec().taskTemplate()))
+                                && References.allExist(inquiry.view(), good.spec()))
                     .map(
                         good ->
                             "skep rollback " + service().name() + " --revision " + good.number()));

@@ -4,6 +4,7 @@ import io.skep.audit.history.LastRolledOut;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.audit.history.StoredEvents;
+import io.skep.audit.undo.References;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.ServiceStep.Version;
 import io.skep.entity.deployment.StackChanges;
@@ -40,7 +41,7 @@ public record FormerObjects(StoredEvents history) {
                     good.registryAuth(),
                     good.number()))
         .filter(good -> Holdings.areSame(good.spec(), present.spec()))
-        .filter(good -> Successors.areNeedless(view, good.spec()));
+        .filter(good -> References.allExist(view, good.spec()));
   }
 
   /** Returns the spec of a removed network; empty if the retention has removed that too. */

@@ -6,7 +6,6 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.EntityKind;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,20 +30,6 @@ final class Successors {
     this.ids = ids;
   }
 
-  /** Whether all that the spec names still exists. */
-  static boolean areNeedless(SwarmView view, ServiceSpec spec) {
-    References references = new References();
-    return references
-        .replaced(spec, (kind, id, _) -> isGone(view, kind, id) ? "" : id)
-        .equals(references.replaced(spec, (_, id, _) -> id));
-  }
-
-  private static boolean isGone(SwarmView view, EntityKind kind, String id) {
-    return kind == EntityKind.NETWORK
-        ? Endpoints.idOf(id, view.shared()) == null
-        : view.isGone(kind.persistenceId(id));
-  }
-
   /** Returns the networks that have to be created for the specs so far. */
   List<NewNetwork> networks() {
     return List.copyOf(networks.values());
@@ -56,7 +41,7 @@ final class Successors {
    * @param missing gets each object that has none, in words
    */
   ServiceSpec in(ServiceSpec spec, Consumer<String> missing) {
-    return areNeedless(view, spec)
+    return References.allExist(view, spec)
         ? spec
         : new References()
             .replaced(
@@ -71,7 +56,7 @@ final class Successors {
   }
 
   private Optional<String> of(EntityKind kind, String id, String name) {
-    if (!isGone(view, kind, id)) {
+    if (!References.isGone(view, kind, id)) {
       return Optional.of(id);
     }
     return kind == EntityKind.NETWORK
