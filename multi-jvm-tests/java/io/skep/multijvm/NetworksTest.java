@@ -118,7 +118,7 @@ final class NetworksTest {
   /** Runs a command in the service's container on a host; returns its output. */
   private static String in(int host, String service, String command) {
     DockerCli engine = swarm.host(host).docker();
-    String container = engine.lines("ps", "-q", "--filter", "name=" + service + ".").getFirst();
+    String container = engine.lines("ps", "-q", "--filter", "name=^" + service + ".").getFirst();
     return engine.run("exec", container, "sh", "-c", command).out().strip();
   }
 
@@ -182,7 +182,7 @@ final class NetworksTest {
   void aHostNameThatIsSharedLeadsToAllItsHolders() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
     serveOnEachHost("db", "--network", "back", "--hostname", "db", "--dns-option", "ndots:2");
-    String id = swarm.host(2).docker().lines("ps", "-q", "--filter", "name=db.").getFirst();
+    String id = swarm.host(2).docker().lines("ps", "-q", "--filter", "name=^db.").getFirst();
     await()
         .atMost(LIMIT)
         .untilAsserted(

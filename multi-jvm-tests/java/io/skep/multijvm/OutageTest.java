@@ -143,7 +143,7 @@ final class OutageTest {
 
   private static String in(Member member, String service, String script) {
     DockerCli engine = member.host().docker();
-    return engine.ok("exec", engine.ok("ps", "-qf", "name=" + service), "sh", "-c", script);
+    return engine.ok("exec", engine.ok("ps", "-qf", "name=^" + service), "sh", "-c", script);
   }
 
   private static void awaitOn(String service, String node) {

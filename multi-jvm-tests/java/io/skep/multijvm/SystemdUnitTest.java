@@ -140,11 +140,11 @@ final class SystemdUnitTest {
       VolumeSwarm.soon(
           () -> assertThat(starts.call()).singleElement().asString().startsWith("hush-"));
 
-      String container = host.docker().ok("ps", "-qf", "name=db");
+      String container = host.docker().ok("ps", "-qf", "name=^db");
       host.run("systemctl restart skep").orThrow();
       VolumeSwarm.soon(
           () -> assertThat(host.run("skep volume ls").out()).contains("mounted: db.1"));
-      assertThat(host.docker().ok("ps", "-qf", "name=db")).isEqualTo(container);
+      assertThat(host.docker().ok("ps", "-qf", "name=^db")).isEqualTo(container);
       docker.ok("service", "update", "-d", "--force", "db");
       VolumeSwarm.soon(() -> assertThat(starts.call()).hasSize(2));
 

@@ -142,7 +142,7 @@ final class VolumeFailoverTest {
 
   private static Ran sql(Member on, String query) {
     DockerCli engine = on.host().docker();
-    String container = engine.run("ps", "-qf", "name=db.1").out().strip();
+    String container = engine.run("ps", "-qf", "name=^db.1").out().strip();
     return engine.run(
         "exec",
         "-e",

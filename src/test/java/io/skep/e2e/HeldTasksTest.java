@@ -174,7 +174,7 @@ final class HeldTasksTest {
 
   /** Returns the only running container of a service. */
   private static String container(EngineHost host, String service) {
-    List<String> found = host.docker().lines("ps", "-q", "--filter", "name=" + service + ".");
+    List<String> found = host.docker().lines("ps", "-q", "--filter", "name=^" + service + ".");
     assertThat(found).hasSize(1);
     return found.getFirst();
   }
