@@ -106,12 +106,12 @@ public final class Upgrade {
     for (SkepDaemon daemon : swarm.daemons()) {
       daemon.environment("SKEP_NO_AOT", "1");
       // Up to 0.2.0, a pause of 2.5 s on a busy machine costs a node its tasks.
-      daemon.environment("SKEP_JAVA_OPTS", "-Dskep.nodes.quiet=1m");
+      // A daemon without its start-up cache can also need longer than the usual restart grace.
+      daemon.environment("SKEP_JAVA_OPTS", "-Dskep.nodes.quiet=1m -Dskep.nodes.restart-grace=3m");
       daemon.install(previous);
       daemon.restart();
     }
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
-    // On a busy machine, a release without its start-up cache needs longer than the usual grace.
     swarm.docker(0).ok("swarm", "update", "--dispatcher-heartbeat", "1m");
     List.of(1, 2, WORKER).forEach(this::join);
     List.of("m1", "m2").forEach(this::promote);
