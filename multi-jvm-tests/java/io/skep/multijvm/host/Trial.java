@@ -9,6 +9,8 @@ import java.util.List;
 record Trial(Site site) {
 
   void run() {
+    // On shared cores, the emulated daemon can be silent for longer than three default periods.
+    site.docker("swarm update --dispatcher-heartbeat 20s");
     printVersions();
     NetworkChecks networks = new NetworkChecks(site);
     networks.deploy();
