@@ -274,7 +274,7 @@ final class TaskSteps {
           Optional<String> obstacle =
               new SharedContainers(engine)
                   .obstacle(task)
-                  .or(() -> moved == null ? Optional.empty() : MovedVolumes.obstacle(moved, task));
+                  .or(() -> MissingData.obstacle(engine, moved, task));
           return obstacle.isPresent() ? new Blocked(obstacle.get()) : new Done(work.create(task));
         });
   }

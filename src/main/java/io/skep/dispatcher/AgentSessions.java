@@ -4,7 +4,9 @@ import io.skep.entity.cluster.Branch;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
@@ -178,6 +180,9 @@ final class AgentSessions {
         }
       } else if (event.recorded().event() instanceof NetworkEvent.NetworkRemoved) {
         withoutNetwork(after, event.id(), deltas);
+      } else if (event.kind() == EntityKind.SERVICE) {
+        AssignedDependencies.outdated(before, after, new ServiceId(event.id()))
+            .forEach(task -> sendAgain(after, task, deltas));
       }
     }
     tell(deltas);
@@ -276,13 +281,17 @@ final class AgentSessions {
       for (TaskId id : view.tasksOn(node)) {
         Versioned<Task> task = view.tasks().get(id);
         if (task != null && AssignedNetworks.isIn(view, task.value(), network)) {
-          assignment
-              .of(view, id)
-              .ifPresent(
-                  each -> deltas.computeIfAbsent(node, key -> new Delta()).tasks.put(id, each));
+          sendAgain(view, id, deltas);
         }
       }
     }
+  }
+
+  private void sendAgain(SwarmView view, TaskId id, Map<NodeId, Delta> deltas) {
+    assignment
+        .of(view, id)
+        .ifPresent(
+            each -> deltas.computeIfAbsent(each.nodeId(), _ -> new Delta()).tasks.put(id, each));
   }
 
   private void follow(SwarmView before, SwarmView after, TaskId id, Map<NodeId, Delta> deltas) {

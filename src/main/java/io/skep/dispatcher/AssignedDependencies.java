@@ -10,7 +10,9 @@ import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.SecretId;
+import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
+import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
@@ -46,6 +48,8 @@ final class AssignedDependencies {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeDescription said = node == null ? null : node.description();
     Platform platform = said == null ? null : said.platform();
+    ServiceId owner = OneOff.owner(task.serviceId());
+    List<SlotData.Home> homes = node == null ? List.of() : homes(view, task, id, node);
     return new TaskDependencies(
         text(said == null ? null : said.hostname()),
         text(platform == null ? null : platform.os()),
@@ -58,26 +62,44 @@ final class AssignedDependencies {
         task.volumes(),
         null,
         view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty(),
-        node == null ? List.of() : homes(view, task, id, node));
+        homes.stream()
+            .filter(_ -> !(dataPolicy(view, owner) instanceof DataPolicy.Freely))
+            .map(SlotData.Home::source)
+            .toList(),
+        homes.stream()
+            .filter(home -> !home.isNamed() && !home.node().equals(id))
+            .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
+            .map(SlotData.Home::source)
+            .toList());
   }
 
-  /** Returns the sources whose data the task is meant to find on its node. */
-  private static List<String> homes(SwarmView view, Task task, NodeId id, Node node) {
+  /** Returns the homes of the data that the task is meant to find on its node. */
+  private static List<SlotData.Home> homes(SwarmView view, Task task, NodeId id, Node node) {
     SlotData data = view.shared().homes().of(OneOff.ownerName(task.serviceName())).get(task.slot());
-    if (data == null || !task.lacksContainer() || movesFreely(view, task)) {
+    if (data == null || !task.lacksContainer()) {
       return List.of();
     }
     String hostname = node.description() == null ? null : node.description().hostname();
     return data.homes().stream()
         .filter(home -> home.node().equals(id) || home.isOn(hostname, node.status().address()))
-        .map(SlotData.Home::source)
         .toList();
   }
 
-  private static boolean movesFreely(SwarmView view, Task task) {
-    return view.service(OneOff.owner(task.serviceId()))
-        .filter(service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.Freely)
-        .isPresent();
+  /** Returns the tasks of a service whose dependencies another {@link DataPolicy} has changed. */
+  static List<TaskId> outdated(SwarmView before, SwarmView after, ServiceId service) {
+    return after.tasksOf(service).isEmpty()
+            || dataPolicy(before, service).equals(dataPolicy(after, service))
+        ? List.of()
+        : after.tasksOf(service).stream()
+            .filter(id -> after.task(id).filter(it -> needsPayloads(it.value())).isPresent())
+            .sorted()
+            .toList();
+  }
+
+  private static DataPolicy dataPolicy(SwarmView view, ServiceId id) {
+    return view.service(id)
+        .map(service -> DataPolicy.of(service.value().spec()))
+        .orElse(DataPolicy.DEFAULT);
   }
 
   private static String text(@Nullable String given) {

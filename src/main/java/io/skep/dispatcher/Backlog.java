@@ -1,6 +1,7 @@
 package io.skep.dispatcher;
 
 import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
@@ -44,12 +45,16 @@ final class Backlog implements ViewListener {
         !hasNetworks
             && !hadNetworks
             && events.size() < MOST_QUIET
-            && more.stream().allMatch(event -> event.kind() == EntityKind.SERVICE);
+            && more.stream().allMatch(event -> isOfIdleService(next, event));
     hadNetworks = hasNetworks;
     if (!called && !isQuiet) {
       called = true;
       call.run();
     }
+  }
+
+  private static boolean isOfIdleService(SwarmView view, LoggedEvent event) {
+    return event.kind() == EntityKind.SERVICE && view.tasksOf(new ServiceId(event.id())).isEmpty();
   }
 
   /** Returns all that has been collected, if anything. */

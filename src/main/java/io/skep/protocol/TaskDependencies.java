@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param options whether the leader vouches for the task's container options, as for its devices
  * @param homes until it has a container: the sources of its mounts whose data the swarm believes on
  *     this host
+ * @param required those of them that an earlier node has written, and that the task must find. That
+ *     node may have been on another host with the same name and address.
  */
 public record TaskDependencies(
     String hostname,
@@ -38,7 +40,8 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -51,6 +54,7 @@ public record TaskDependencies(
     overlays = orEmpty(overlays);
     volumes = orEmpty(volumes);
     homes = orEmpty(homes);
+    required = orEmpty(required);
   }
 
   /** Those of a task without devices and cluster volumes. */
@@ -74,6 +78,7 @@ public record TaskDependencies(
         List.of(),
         null,
         false,
+        List.of(),
         List.of());
   }
 
@@ -101,6 +106,7 @@ public record TaskDependencies(
         volumes,
         supply,
         options,
-        homes);
+        homes,
+        required);
   }
 }

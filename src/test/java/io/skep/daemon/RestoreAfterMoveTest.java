@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.http.ListenAddress;
+import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,8 +42,8 @@ class RestoreAfterMoveTest {
       old.skep("data", "move", "--yes", "db").orThrow();
     }
     String restore =
-        "restore %1$s/backup --key-file %1$s/key --to %1$s/new --advertise-addr 127.0.0.1"
-            .formatted(folder);
+        "restore %1$s/backup --key-file %1$s/key --to %1$s/new --advertise-addr 127.0.0.1 --listen-addr 127.0.0.1:%2$d"
+            .formatted(folder, FreePorts.next());
     LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ", -1)).orThrow();
 
     try (LocalDaemon restored = daemon("new", "disk")) {

@@ -1,6 +1,5 @@
 package io.skep.agent.move;
 
-import io.skep.agent.copy.Trees;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.files.AtomicFile;
@@ -57,7 +56,7 @@ public final class MovedAway {
     try {
       Path folder = engine.volumes().folder();
       for (Map.Entry<String, String> mark : read(folder).entrySet()) {
-        if (expects.test(mark.getKey()) && isEmpty(folder, mark.getKey())) {
+        if (expects.test(mark.getKey()) && VolumeContents.isEmpty(folder, mark.getKey())) {
           return Optional.of(
               ("waiting for volume %s, which has moved from this host to %s, though the swarm does"
                       + " not know that; see \"After a restore\" in docs/volumes.md")
@@ -87,7 +86,7 @@ public final class MovedAway {
         Path folder = engine.volumes().folder();
         Set<String> gone = read(folder).keySet();
         for (Inventory.Volume volume : found.volumes()) {
-          if (gone.contains(volume.name()) && isEmpty(folder, volume.name())) {
+          if (gone.contains(volume.name()) && VolumeContents.isEmpty(folder, volume.name())) {
             kept.remove(volume);
           }
         }
@@ -102,11 +101,6 @@ public final class MovedAway {
     }
     return new Inventory(
         kept, found.paths(), found.containers(), found.listeners(), found.networks());
-  }
-
-  private static boolean isEmpty(Path folder, String volume) throws IOException {
-    Path data = HostVolumes.data(folder, volume);
-    return Files.notExists(data) || Trees.isEmpty(data);
   }
 
   synchronized void note(Path folder, String volume, String host) throws IOException {

@@ -12,6 +12,7 @@ import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
+import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.image.LoggedInPull;
 import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;
@@ -162,6 +163,11 @@ final class CertifiedEngine implements Engine {
   @Override
   public void setRestartPolicy(String container, String policy) {
     engine.setRestartPolicy(container, policy);
+  }
+
+  @Override
+  public VolumeStore volumes() {
+    return engine.volumes();
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.skep.model.spec.Placement;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.Eligibility;
 import io.skep.state.CanaryProgress;
@@ -116,6 +117,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
     }
     return ofNode(task)
         .or(() -> ofUnkillable(task))
+        .or(() -> ofReplacedHome(task))
         .or(
             () ->
                 task.volumes().stream()
@@ -134,9 +136,6 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
 
   /** The host with the data is not in the swarm. The remedy that keeps them comes last. */
   private List<String> ofLostHome(Task task) {
-    String giveUp =
-        "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
-            .formatted(DataPolicy.LABEL, service().name());
     return inquiry.view().shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
         .findFirst()
         .filter(home -> NodeRemedies.hasLeft(inquiry.view(), home))
@@ -144,8 +143,18 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
             home ->
                 home.isNamed()
                     ? List.of(NodeRemedies.join(home.hostname()))
-                    : List.of(giveUp, NodeRemedies.join(home.hostname())))
+                    : List.of(giveUpData(), NodeRemedies.join(home.hostname())))
         .orElse(List.of());
+  }
+
+  private Optional<List<String>> ofReplacedHome(Task task) {
+    return Optional.of(List.of(giveUpData()))
+        .filter(_ -> String.valueOf(task.status().err()).startsWith(TaskStatus.AWAITS_DATA));
+  }
+
+  private String giveUpData() {
+    return "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
+        .formatted(DataPolicy.LABEL, service().name());
   }
 
   private Optional<List<String>> ofUnkillable(Task task) {

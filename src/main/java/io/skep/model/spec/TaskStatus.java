@@ -35,6 +35,9 @@ public record TaskStatus(
    */
   public static final String AWAITS_DISK = "waiting for the node's disk: ";
 
+  /** How it begins on a host that has taken the place of the one with the task's data. */
+  public static final String AWAITS_DATA = "waiting for its data: ";
+
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
