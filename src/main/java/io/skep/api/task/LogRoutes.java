@@ -37,9 +37,7 @@ public final class LogRoutes {
     ActiveSwarm swarm = gate.manager();
     Found<ServiceId, Service> found =
         ObjectLookup.service(swarm.view().current(), request.variable("id"));
-    LogStream.Wanted wanted =
-        new LogStream.Wanted(
-            view -> view.tasksOf(found.id()), view -> view.service(found.id()).isPresent());
+    LogStream.Wanted wanted = LogStream.Wanted.ofService(found.id());
     return answer(swarm, request, wanted, isTerminal(found.value().spec().taskTemplate()));
   }
 

@@ -4,6 +4,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
@@ -49,7 +50,20 @@ final class LogStream implements ViewListener {
   private record Next(TaskId id, Task task, LogOptions options) {}
 
   /** Selects the tasks, and tells whether more can be added later. */
-  record Wanted(Function<SwarmView, Iterable<TaskId>> tasks, Function<SwarmView, Boolean> more) {}
+  record Wanted(Function<SwarmView, Iterable<TaskId>> tasks, Function<SwarmView, Boolean> more) {
+    /**
+     * Leaves out removed nodes: a global service keeps their tasks, so its log would fail for good.
+     */
+    static Wanted ofService(ServiceId id) {
+      return new Wanted(
+          view -> view.tasksOf(id).stream().filter(task -> hasNode(view, task)).toList(),
+          view -> view.service(id).isPresent());
+    }
+
+    private static boolean hasNode(SwarmView view, TaskId task) {
+      return view.task(task).map(it -> it.value().nodeId()).flatMap(view::node).isPresent();
+    }
+  }
 
   private final ActiveSwarm swarm;
   private final Wanted wanted;

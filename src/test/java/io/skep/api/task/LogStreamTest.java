@@ -10,6 +10,7 @@ import io.skep.api.gate.LeaderClient;
 import io.skep.command.Commands;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.entity.node.NodeCommand.JoinNode;
+import io.skep.entity.node.NodeCommand.RemoveNode;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.task.TaskCommand.AssignTask;
@@ -150,6 +151,18 @@ final class LogStreamTest {
   }
 
   @Test
+  void theTasksOfARemovedNodeAreNoError() {
+    service();
+    running("away1");
+    feed();
+    assertThat(strings(stream(false))).containsExactly("Error grabbing logs: node is away\n");
+
+    world.node("n1", new RemoveNode(true));
+    feed();
+    assertThat(strings(stream(false))).isEmpty();
+  }
+
+  @Test
   void followingGoesOnWithoutATaskThatCannotBeRead() {
     service();
     running("away1");
@@ -171,18 +184,12 @@ final class LogStreamTest {
     List.of("mute1", "mute2").forEach(this::running);
     feed();
 
-    assertThat(strings(stream(true))).containsExactly("Error grabbing logs: no reading\n");
+    assertThat(strings(stream(true)))
+        .containsExactly("Error grabbing logs: no reading (on alpha)\n");
   }
 
   @Test
   void anErrorNamesTheHostOfTheTask() {
-    world.node(
-        "n1",
-        new JoinNode(
-            Specs.node("active"),
-            description("alpha", 1),
-            io.skep.simulation.Specs.status(true),
-            null));
     service();
     running("mute1");
     feed();
@@ -228,11 +235,9 @@ final class LogStreamTest {
 
   private SinkQueueWithCancel<ByteString> stream(boolean follow, long tail) {
     LogQuery request = new LogQuery(true, true, follow, false, false, null, tail);
-    LogStream.Wanted wanted =
-        new LogStream.Wanted(now -> now.tasksOf(SERVICE), now -> now.service(SERVICE).isPresent());
     return LogStream.of(
             swarm(),
-            wanted,
+            LogStream.Wanted.ofService(SERVICE),
             request,
             new LogFrames(false, false, false),
             Thread::startVirtualThread)
@@ -272,6 +277,13 @@ final class LogStreamTest {
   }
 
   private void service() {
+    world.node(
+        "n1",
+        new JoinNode(
+            Specs.node("active"),
+            description("alpha", 1),
+            io.skep.simulation.Specs.status(true),
+            null));
     world.service("s1", new CreateService(Specs.service("web", 2)));
   }
 
