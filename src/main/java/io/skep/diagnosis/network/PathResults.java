@@ -171,14 +171,17 @@ record PathResults(
     return heard.getOrDefault(node.id(), Set.of()).contains(other.id());
   }
 
-  /** Network cards, above all those of VMware, compute wrong checksums inside of VXLAN. */
+  /**
+   * Network cards, above all those of VMware, compute wrong checksums inside of VXLAN. A host that
+   * stalls for two seconds during the probes looks the same.
+   */
   private NetworkFault checksums(Peer from, Peer to, String problem) {
     String device = devices.getOrDefault(from.id(), "");
     return new NetworkFault(
         from.name(),
         to.name(),
         problem,
-        "on %s: ethtool -K %s tx-checksum-ip-generic off"
+        "if a second check finds this too, on %s: ethtool -K %s tx-checksum-ip-generic off"
             .formatted(from.name(), device.isEmpty() ? "DEVICE" : device));
   }
 }
