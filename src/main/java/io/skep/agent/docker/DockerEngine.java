@@ -356,7 +356,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
   }
 
-  /** An engine that is stopping can tell later. One that fails twice while it listens cannot. */
+  /** An engine that is stopping can tell later. One that fails twice while it answers cannot. */
   private Optional<Ending> endingOf(JsonNode container) {
     for (boolean last = false; ; last = true) {
       try {
@@ -364,6 +364,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       } catch (EngineException e) {
         api.requireListening();
         if (last) {
+          // systemd keeps the socket of an engine open that has ended, so only an answer counts.
+          var _ = api.get("/version", QueryString.NONE);
           throw EngineException.refused(e.words());
         }
       }

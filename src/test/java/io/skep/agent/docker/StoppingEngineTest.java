@@ -1,64 +1,52 @@
 package io.skep.agent.docker;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.skep.agent.engine.EngineException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.StandardProtocolFamily;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** An engine that shuts down closes its socket first, and serves open connections to its end. */
+/** Under systemd, the socket of an engine still accepts connections when the engine has ended. */
 final class StoppingEngineTest {
-  private static final String VERSION = "{\"ApiVersion\":\"1.41\"}";
+  private static final byte[] ANSWER =
+      """
+      {"ApiVersion":"1.47","Id":"c","State":{"FinishedAt":"2026-01-01T11:59:00Z"}}
+      """
+          .getBytes(StandardCharsets.UTF_8);
 
-  private final List<String> received = new CopyOnWriteArrayList<>();
-
-  @Test
-  void noContainerIsStartedOverAConnectionThatIsStillOpen(@TempDir Path folder) throws IOException {
-    Path socket = folder.resolve("engine.sock");
-    ServerSocketChannel server =
-        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
-            .bind(UnixDomainSocketAddress.of(socket));
-    Thread.ofVirtual().start(() -> serveOneConnection(server));
-
-    try (DockerEngine engine = new DockerEngine(URI.create("unix://" + socket))) {
-      engine.kill("old");
-
-      assertThatThrownBy(() -> engine.start("new"))
-          .isInstanceOfSatisfying(EngineException.class, e -> assertThat(e.isTemporary()).isTrue())
-          .hasMessageContaining("stopping");
-    }
-    assertThat(received)
-        .anyMatch(line -> line.contains("/old/kill"))
-        .noneMatch(line -> line.contains("/new/start"));
-  }
-
-  private void serveOneConnection(ServerSocketChannel server) {
-    String answer = "HTTP/1.1 200 OK\r\nContent-Length: " + VERSION.length() + "\r\n\r\n" + VERSION;
-    try (SocketChannel client = server.accept()) {
-      server.close();
-      BufferedReader in = new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8));
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        received.add(line);
-        if (line.isEmpty()) {
-          client.write(StandardCharsets.UTF_8.encode(answer));
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theEndOfAContainerIsAskedForAgainOnlyIfTheEngineHasEnded(boolean ends) throws IOException {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            if (exchange.getRequestURI().getPath().endsWith("/events")) {
+              hasEnded.set(ends);
+            } else if (!hasEnded.get()) {
+              exchange.sendResponseHeaders(200, ANSWER.length);
+              exchange.getResponseBody().write(ANSWER);
+            }
+          }
+        });
+    server.start();
+    try (DockerEngine engine =
+        new DockerEngine(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()))) {
+      assertThatThrownBy(() -> engine.ending("c"))
+          .hasFieldOrPropertyWithValue(
+              "kind", ends ? EngineException.Kind.UNAVAILABLE : EngineException.Kind.REFUSED);
+    } finally {
+      server.stop(0);
     }
   }
 }
