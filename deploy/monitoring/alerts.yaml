@@ -21,7 +21,7 @@ groups:
         annotations:
           summary: "{{ $value }} nodes are down. See docker node ls."
       - alert: SkepNodeCondition
-        expr: max by (type) (skep_node_conditions{type=~"EngineUnavailable|Disk.*|AddressChanged|NetworkUnavailable|DuplicateIdentity"}) > 0
+        expr: max by (type) (skep_node_conditions{type=~"EngineUnavailable|Disk.*|AddressChanged|NetworkUnavailable|OverlayBlocked|DuplicateIdentity"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:

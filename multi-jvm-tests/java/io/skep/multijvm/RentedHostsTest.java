@@ -231,6 +231,29 @@ final class RentedHostsTest {
   }
 
   @Test
+  void aFirewallThatClosesTheOverlayLaterIsReportedUnasked() {
+    deploy("");
+    swarm
+        .run(
+            1,
+            """
+            nft 'table inet broken { chain c { type filter hook input priority 0;
+              iifname eth0 udp dport 4789 drop; }; }'
+            """)
+        .orThrow();
+
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(conditions())
+                    .containsSubsequence(
+                        "from rent1 on UDP port 4789", "from rent0 on UDP port 4789"));
+
+    swarm.run(1, "nft delete table inet broken").orThrow();
+    soon().untilAsserted(() -> assertThat(conditions()).isBlank());
+  }
+
+  @Test
   void routingRulesThatDivertOutsideClientsAreNamed() {
     deploy("");
     onBoth("/run/ip link add vpn up type bridge; /run/ip route add default dev vpn table 77");

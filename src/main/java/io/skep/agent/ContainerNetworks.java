@@ -1,6 +1,7 @@
 package io.skep.agent;
 
 import io.skep.model.ObservedContainer;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -123,9 +124,9 @@ public interface ContainerNetworks extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** On which ways to other nodes large packets are lost, in words; empty if on none. */
-  default Optional<String> packetLoss() {
-    return Optional.empty();
+  /** On which ways to other nodes packets are lost; empty if on none. */
+  default List<NodeCondition> packetLoss() {
+    return List.of();
   }
 
   /** Why this node can carry other networks, but not this one, in words; empty if it can. */

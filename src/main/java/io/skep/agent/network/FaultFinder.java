@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Encryption;
 import io.skep.protocol.AgentQuestion;
@@ -31,7 +32,7 @@ final class FaultFinder implements AutoCloseable {
   private final KernelRoutes routes = new KernelRoutes();
   private volatile HostReading host;
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
-  private volatile LargePackets largePackets = LargePackets.PASS;
+  private volatile LostPackets lost = LostPackets.NONE;
 
   /** By whether it tries only sizes, which the leader does by itself. Guarded by this. */
   private final Map<Boolean, Check> running = new HashMap<>();
@@ -94,9 +95,9 @@ final class FaultFinder implements AutoCloseable {
     }
   }
 
-  /** Which large packets of this node are lost, in words; empty if none are. */
-  Optional<String> packetLoss() {
-    return largePackets.loss(System.nanoTime());
+  /** Which packets of this node are lost; empty if none are. */
+  List<NodeCondition> packetLoss() {
+    return lost.conditions(System.nanoTime());
   }
 
   private AgentAnswer probe(Check check, AgentQuestion.TryPaths wanted)
@@ -104,9 +105,7 @@ final class FaultFinder implements AutoCloseable {
     var ways = check.tasks().probe(wanted.tasks());
     Map<String, AgentAnswer.Path> paths = check.hosts().probe(wanted.to());
     if (check.onlySizes()) {
-      largePackets =
-          LargePackets.of(
-              check.question(), paths, state.get().networks().values(), System.nanoTime());
+      lost = lost.next(check.question(), paths, state.get().networks().values(), System.nanoTime());
     }
     return new AgentAnswer.PathsTried(
         paths, ways.stream().flatMap(way -> way.join().stream()).toList());

@@ -11,6 +11,7 @@ import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.netlink.Links.Link;
 import io.skep.model.NodeId;
 import io.skep.model.spec.NetworkMtu;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -206,7 +207,7 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public Optional<String> packetLoss() {
+  public List<NodeCondition> packetLoss() {
     return faults.packetLoss();
   }
 

@@ -9,6 +9,7 @@ import io.skep.daemon.peers.ManagerConnections;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
@@ -54,7 +55,7 @@ record NodeHealth(
   }
 
   @Override
-  public Optional<String> packetLoss() {
+  public List<NodeCondition> packetLoss() {
     return networks.packetLoss();
   }
 

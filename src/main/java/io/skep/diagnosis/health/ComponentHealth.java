@@ -68,6 +68,8 @@ public final class ComponentHealth {
       case CERTIFICATE_INVALID -> Optional.of("certificate");
       case CLOCK_WRONG -> Optional.of("clock");
       case DRIVER_UNAVAILABLE -> Optional.of("drivers");
+      // One host's firewall gives it to all nodes, which a load balancer must not all drop.
+      case OVERLAY_BLOCKED -> Optional.empty();
       case ENGINE_UNAVAILABLE,
           ADDRESS_CHANGED,
           DUPLICATE_IDENTITY,

@@ -3,6 +3,7 @@ package io.skep.diagnosis.health;
 import io.skep.agent.csi.DriverPlace;
 import io.skep.ca.Credentials;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.Frame;
@@ -30,8 +31,8 @@ public interface ExaminedNode {
   /** Why the last attempt to apply the swarm's networks has failed; empty if it has not. */
   Optional<String> networkFailure();
 
-  /** On which ways to other nodes large packets are lost; empty if on none. */
-  Optional<String> packetLoss();
+  /** On which ways to other nodes packets are lost; empty if on none. */
+  List<NodeCondition> packetLoss();
 
   /** How this host has lost its advertised address, with the remedy; empty if it has it. */
   Optional<String> addressTrouble();

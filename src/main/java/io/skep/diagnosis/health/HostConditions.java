@@ -18,19 +18,19 @@ public final class HostConditions {
 
   /** Checks the host; blocks. */
   public static List<NodeCondition> of(ExaminedNode node, Instant now) {
-    return Stream.of(
-            disks(node.dataDirectory(), node.engineDirectories()),
-            node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
-            node.networkFailure().map(HostConditions::networksFail),
-            node.asManager().flatMap(HostConditions::diverged),
-            CertificateHealth.message(node, now)
-                .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
-            clock(node),
-            drivers(node.driverTroubles()),
-            node.packetLoss().map(NodeCondition.Type.LARGE_PACKETS_LOST::because),
-            node.networkTrouble().map(HostConditions::networksUnsupported))
-        .flatMap(Optional::stream)
-        .toList();
+    Stream<NodeCondition> ofHost =
+        Stream.of(
+                disks(node.dataDirectory(), node.engineDirectories()),
+                node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
+                node.networkFailure().map(HostConditions::networksFail),
+                node.asManager().flatMap(HostConditions::diverged),
+                CertificateHealth.message(node, now)
+                    .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
+                clock(node),
+                drivers(node.driverTroubles()),
+                node.networkTrouble().map(HostConditions::networksUnsupported))
+            .flatMap(Optional::stream);
+    return Stream.concat(ofHost, node.packetLoss().stream()).toList();
   }
 
   private static Optional<NodeCondition> disks(Path own, List<Path> engines) {

@@ -1,5 +1,6 @@
 package io.skep.diagnosis.network;
 
+import io.skep.dispatcher.NetworkFeed;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentQuestion.OpenPaths.Scope;
@@ -18,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Has the nodes try whether full-sized packets pass between them, without being asked: soon after
- * the nodes or the sizes have changed, and every minute. Each node reports its own losses as a
- * condition. Not thread-safe.
+ * the nodes or the sizes have changed or a first loss was found, and every minute. Each node
+ * reports its own losses as a condition. Not thread-safe.
  */
 public final class PacketSizeWatch implements Runnable {
   /** The leader calls {@link #run} every ten seconds. */
@@ -50,7 +51,8 @@ public final class PacketSizeWatch implements Runnable {
     }
     List<Peer> nodes = new ArrayList<>(new NodeFaults(view).able());
     nodes.removeIf(Peer::silent);
-    List<Integer> subject = List.of(nodes.size(), PathCheck.mtu(networks, nodes));
+    List<Integer> subject =
+        List.of(nodes.size(), PathCheck.mtu(networks, nodes), Math.min(1, suspects.size()));
     if (++runs < RUNS_PER_CHECK && subject.equals(checked)) {
       return;
     }
@@ -64,16 +66,20 @@ public final class PacketSizeWatch implements Runnable {
             .collect(Collectors.groupingBy(node -> node.address().contains(":")))
             .values()
             .stream()
-            .flatMap(group -> check(view, group).stream())
-            .filter(PathResults::isOfSize)
+            .flatMap(group -> losses(view, group))
             .flatMap(fault -> Stream.of(fault.from(), fault.to()))
             .distinct()
             .limit(MOST_NODES / 2)
             .toList();
   }
 
-  private List<NetworkFault> check(SwarmView view, List<Peer> nodes) {
+  private Stream<NetworkFault> losses(SwarmView view, List<Peer> nodes) {
     Set<NodeId> all = nodes.stream().map(node -> new NodeId(node.id())).collect(Collectors.toSet());
-    return PathCheck.of(view, nodes, all, Scope.SIZES, agents).faults();
+    PathCheck.Found found = PathCheck.of(view, nodes, all, Scope.SIZES, agents);
+    return Stream.concat(
+        found.faults().stream().filter(PathResults::isOfSize),
+        found.closed().stream()
+            .filter(way -> way.port() == NetworkFeed.port(view))
+            .map(PathResults.Closed::fault));
   }
 }

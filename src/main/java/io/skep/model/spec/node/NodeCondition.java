@@ -56,6 +56,8 @@ public record NodeCondition(
     CLOCK_WRONG("ClockWrong", "clock wrong", Blocks.NOTHING),
     /** A CSI driver of the node does not answer. */
     DRIVER_UNAVAILABLE("DriverUnavailable", "CSI driver unavailable", Blocks.NOTHING),
+    /** The way to another node, or the way back, loses all packets of overlay networks. */
+    OVERLAY_BLOCKED("OverlayBlocked", "overlay blocked", Blocks.NOTHING),
     /** The way to another node loses packets of the size that a network uses. */
     LARGE_PACKETS_LOST("LargePacketsLost", "large packets lost", Blocks.NOTHING),
     /** The host lacks what overlay networks need; its tasks run without them. */
