@@ -94,6 +94,20 @@ final class ImageChoiceTest {
     assertThat(planned(services)).isEqualTo(TWO.reference());
   }
 
+  @Test
+  void aBuildThatWasUndoneComesBackOnlyWithAWarning() {
+    bench.build("m1", ONE);
+    stacks.deploy(SHOP);
+    bench.build("m1", TWO);
+    assertThat(warnings(SHOP)).doesNotContain("brings back");
+    stacks.deploy(stacks.undo(stacks.deploy(SHOP)));
+
+    assertThat(planned(SHOP)).isEqualTo(TWO.reference());
+    assertThat(warnings(SHOP)).contains("brings back a build that was rolled back");
+    bench.build("m1", ONE);
+    assertThat(warnings(SHOP)).doesNotContain("brings back");
+  }
+
   /** The running task was stopped for a tag that the registry had just denied. */
   @ParameterizedTest
   @CsvSource(

@@ -165,6 +165,12 @@ final class ImageChoice {
           "the image %s is built for %s (expected: %s, as its nodes are)"
               .formatted(name, build.image().platform().words(), String.join(" or ", misfits)));
     }
+    if (before != null && !isFresh && image.wasDeployed(build)) {
+      remarks.warn(
+          image.service(),
+          "this brings back a build that was rolled back or replaced, as %s on %s still names it; build again if you do not want it"
+              .formatted(name, host));
+    }
     if (!isFresh && image.builds().hasRival(build)) {
       remarks.warn(
           image.service(),

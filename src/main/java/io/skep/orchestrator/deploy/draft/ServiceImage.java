@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.entity.deployment.ImageStep;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.Feature;
@@ -260,6 +261,16 @@ final class ServiceImage {
         || (!updates()
             && !isRebuild
             && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
+  }
+
+  /** Whether one of the latest deployments that changed the service has sent this build. */
+  boolean wasDeployed(Build build) {
+    String sent = ImageStep.KIND + new PinnedImage(name, build.image().id()).tag();
+    return stack.view().shared().deployments().all().values().stream()
+        .map(Versioned::value)
+        .filter(deployment -> deployment.finished(sent, false).isPresent())
+        .flatMap(deployment -> deployment.changes().services().stream())
+        .anyMatch(step -> step.changes() && step.name().equals(service()));
   }
 
   boolean runs(Build build) {
