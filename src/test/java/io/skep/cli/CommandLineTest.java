@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -416,6 +417,31 @@ final class CommandLineTest {
                 + "\"parts\":{\"api\":\"ok\",\"engine\":\"Start it.\"}}"));
     assertThat(run("health"))
         .isEqualTo(new Said(1, "engine       Start it.\napi          ok\nNext: skep doctor\n", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "healthy, 2 of 2 tasks run, true",
+    "degraded, web.2 has ended: task: non-zero exit (137), true",
+    "failing, web.2 has ended: task: non-zero exit (1), false"
+  })
+  void whyMarksTheOutputOfAnotherKindOfFailure(String state, String reason, boolean isMarked) {
+    String story =
+        """
+        {"subject":"service web","service":"s1","reason":"%s","health":{"state":"%s"}}
+        """;
+    answers.put("/skep/v1/why/any/web", new Answer(200, story.formatted(reason, state)));
+    answers.put(
+        "/skep/v1/services/s1/output",
+        new Answer(
+            200,
+            """
+            {"tasks":[{"task":"t1","time":"2026-01-01T00:00:00Z","error":"task: non-zero exit (1)",
+                       "lines":[{"text":"no flask"}]}]}
+            """));
+    String out = run("why", "web").out();
+    assertThat(out).contains("| no flask");
+    assertThat(out.contains("An earlier failure")).isEqualTo(isMarked);
   }
 
   @Test

@@ -58,7 +58,7 @@ final class OutputLines {
     }
     Optional<JsonNode> task = concerned(story, kept.path("tasks"));
     if (task.isPresent()) {
-      boolean isEarlier = !failed && isEarlier(story, task.get());
+      boolean isEarlier = isEarlier(story, task.get(), failed);
       if (isEarlier) {
         out.println("  An earlier failure, which may be unrelated:");
       }
@@ -92,12 +92,16 @@ final class OutputLines {
         .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
   }
 
-  /** Whether the story is about a fault of other tasks, for whose cause this would be taken. */
-  private static boolean isEarlier(JsonNode story, JsonNode task) {
-    return story.at("/health/state").asText().matches("failing|degraded")
+  /** Whether the verdict is about something else, for whose cause this would be taken. */
+  private static boolean isEarlier(JsonNode story, JsonNode task, boolean failed) {
+    String reason = story.path("reason").asText();
+    boolean hasEndedAlike =
+        (failed && reason.contains(task.path("error").asText()))
+            || reason.contains("exited with code");
+    return story.at("/health/state").isTextual()
         && !story.has("deployment")
         && !story.at("/health/task").equals(task.path("task"))
-        && !story.path("reason").asText().contains("exited with code");
+        && !hasEndedAlike;
   }
 
   private static Instant time(JsonNode of) {
