@@ -54,7 +54,10 @@ class ReplacedHostTest {
       restored.awaitRunning(2);
       assertThat(restored.engine().containers()).hasSize(2);
       List<String> why = restored.skep("why", "lost").out().lines().toList();
-      assertThat(why.getFirst()).contains("volume lost is missing or empty");
+      assertThat(why.getFirst())
+          .contains("FAILING")
+          .containsOnlyOnce("volume lost is missing or empty");
+      assertThat(restored.skep("health").out()).contains("lost is failing");
       assertThat(why.getLast()).contains("--label-add io.skep.data.move=0s lost");
 
       Files.writeString(emptied.resolve("table"), "copied back");

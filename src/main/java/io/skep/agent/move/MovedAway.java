@@ -5,6 +5,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.files.AtomicFile;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.json.StoredJson;
+import io.skep.model.spec.TaskStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,7 +59,9 @@ public final class MovedAway {
       for (Map.Entry<String, String> mark : read(folder).entrySet()) {
         if (expects.test(mark.getKey()) && VolumeContents.isEmpty(folder, mark.getKey())) {
           return Optional.of(
-              ("waiting for volume %s, which has moved from this host to %s, though the swarm does"
+              ("waiting for volume %s"
+                      + TaskStatus.DATA_MOVED
+                      + "%s, though the swarm does"
                       + " not know that; see \"After a restore\" in docs/volumes.md")
                   .formatted(mark.getKey(), mark.getValue()));
         }

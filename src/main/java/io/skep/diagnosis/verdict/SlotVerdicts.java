@@ -102,6 +102,9 @@ final class SlotVerdicts {
     if (task.lacksNode()) {
       return of(slot, Phase.UNPLACEABLE, current, () -> unplaceable(slot));
     }
+    if (task.isRunnable() && task.status().lacksData()) {
+      return of(slot, Phase.STUCK, current, () -> "is " + task.status().err());
+    }
     return FailureSeries.of(view, service, slot)
         .filter(series -> !series.isOver(task, time))
         .filter(series -> series.count() > 1 || VolumeWait.of(task).isEmpty())

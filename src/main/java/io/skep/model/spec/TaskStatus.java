@@ -38,6 +38,9 @@ public record TaskStatus(
   /** How it begins on a host that has taken the place of the one with the task's data. */
   public static final String AWAITS_DATA = "waiting for its data: ";
 
+  /** A part of it on a host whose data were moved after the backup that the swarm is from. */
+  public static final String DATA_MOVED = ", which has moved from this host to ";
+
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
@@ -137,6 +140,11 @@ public record TaskStatus(
       case KILLED -> "its container was killed: " + err;
       case STOPPED, REMOVED, ENGINE_STOPPED, UNHEALTHY, UNKNOWN -> err;
     };
+  }
+
+  /** Whether the task's host lacks its data, so that it waits until somebody acts. */
+  public boolean lacksData() {
+    return err != null && (err.startsWith(AWAITS_DATA) || err.contains(DATA_MOVED));
   }
 
   /** Whether it names a container. */
