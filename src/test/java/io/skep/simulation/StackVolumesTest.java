@@ -32,6 +32,14 @@ final class StackVolumesTest {
   private final StackBench bench = new StackBench(Seeds.generator(1));
 
   @Test
+  void thePlanSaysThatTheLabelDoesNotProtectAGlobalService() {
+    String db =
+        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {mode: global, labels: {io.skep.data.move: never}}}";
+    assertThat(bench.draft(db).warnings()).singleElement().asString().contains("does not protect");
+    assertThat(bench.draft(db.replace("global", "replicated")).warnings()).isEmpty();
+  }
+
+  @Test
   void thePlanNamesDataThatStaysBehind() {
     String db =
         "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}";
