@@ -203,6 +203,23 @@ final class RemedyTest {
   }
 
   @Test
+  void theOldEntryOfAReinstalledHostIsRemovedAndThenCountsNoMore() {
+    deploy(Specs.global("web").image("web:1").build());
+    first.powerOff();
+    run(40);
+    swarm.join(Specs.node("active", Map.of()), Specs.description("n1", 2));
+    run(40);
+    assertThat(why(first.id().value()).next())
+        .singleElement()
+        .asString()
+        .startsWith("docker node rm " + first.id());
+
+    swarm.log().node(first.id(), new NodeCommand.RemoveNode(false), swarm.user());
+    run(40);
+    assertThat(why("web").report().reason()).isEqualTo("2 of 2 tasks run");
+  }
+
+  @Test
   void aDrainedNodeIsActivated() {
     deploy(pinned().build());
     swarm

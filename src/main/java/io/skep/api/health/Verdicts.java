@@ -6,19 +6,16 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.Json;
+import io.skep.audit.history.DisplayNames;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
-import io.skep.entity.node.Node;
 import io.skep.model.Immutable;
-import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.display.PlainText;
-import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -60,15 +57,14 @@ public final class Verdicts {
     return !rights.allow(new Action(Verb.READ, Kind.NODE))
         ? List.of()
         : view.nodes().entrySet().stream()
-            .map(each -> named(each.getKey(), each.getValue().value()))
+            .map(each -> Map.entry(each.getKey(), HealthVerdict.ofNode(each.getValue().value(), 0)))
             .filter(each -> each.getValue().isTroubled())
+            .map(
+                each ->
+                    Map.entry(
+                        PlainText.line(new DisplayNames(view).node(each.getKey())),
+                        each.getValue()))
             .sorted(Map.Entry.comparingByKey())
             .toList();
-  }
-
-  private static Map.Entry<String, HealthVerdict> named(NodeId id, Node node) {
-    String name =
-        Optional.ofNullable(node.description()).map(NodeDescription::hostname).orElse(id.value());
-    return Map.entry(PlainText.line(name), HealthVerdict.ofNode(node, 0));
   }
 }

@@ -38,7 +38,8 @@ public record DisplayNames(SwarmView view) {
     return same > 1 ? name + " (" + brief(id.value()) + ")" : name;
   }
 
-  static String hostname(@Nullable Node node) {
+  /** Returns the hostname of a node; empty if it is not known. */
+  public static String hostname(@Nullable Node node) {
     NodeDescription description = node == null ? null : node.description();
     String hostname = description == null ? null : description.hostname();
     return hostname == null ? "" : hostname;

@@ -31,12 +31,18 @@ record SlotStates(long running, List<TaskId> missing) {
     for (SlotHistory slot : SlotHistory.of(view, id, _ -> true)) {
       if (slot.tasks().stream().anyMatch(each -> runs(view, each.task()))) {
         running++;
-      } else if (isMissing(view, slot.tasks().getLast().task())) {
+      } else if (exists(view, slot) && isMissing(view, slot.tasks().getLast().task())) {
         missing.add(slot.tasks().getLast());
       }
     }
     missing.sort(Comparator.comparingLong(SlotHistory.Entry::created).reversed());
     return new SlotStates(running, missing.stream().map(SlotHistory.Entry::id).toList());
+  }
+
+  /** A global service keeps the last task of a node that was removed. */
+  private static boolean exists(SwarmView view, SlotHistory slot) {
+    NodeId node = slot.slot().node();
+    return node == null || view.node(node).isPresent();
   }
 
   private static boolean runs(SwarmView view, Task task) {

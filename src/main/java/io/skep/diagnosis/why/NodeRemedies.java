@@ -11,7 +11,9 @@ import io.skep.model.display.PlainText;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,11 +45,16 @@ final class NodeRemedies {
   static List<String> of(SwarmView view, NodeId id, Node node) {
     String name = ShellWords.node(view, id);
     String host = PlainText.line(new DisplayNames(view).node(id));
+    String remove = "docker node rm " + name + "  # removes its old entry";
+    List<String> removal =
+        NodeRole.MANAGER.is(node.spec().role())
+            ? List.of("docker node demote " + name, remove)
+            : List.of(remove);
+    if (hasRejoined(view, node)) {
+      return removal;
+    }
     if (isGone(node)) {
-      String remove = "docker node rm " + name + "  # removes its old entry";
-      return NodeRole.MANAGER.is(node.spec().role())
-          ? List.of(join(host), "docker node demote " + name, remove)
-          : List.of(join(host), remove);
+      return Stream.concat(Stream.of(join(host)), removal.stream()).toList();
     }
     if (!node.isReady() && !HealthVerdict.ofNode(node, 0).isTroubled()) {
       return List.of("docker node ls  # shows when the change is over");
@@ -55,7 +62,9 @@ final class NodeRemedies {
     if (!node.isReady()) {
       return List.of(
           "skep doctor  # on " + host + ", if its daemon runs",
-          "systemctl start skep  # on " + host + ", if it does not");
+          "systemctl start skep  # on "
+              + host
+              + ", if it does not; for a lost host, see docs/backup.md");
     }
     if (!node.conditions().isEmpty()) {
       return List.of(HostRemedies.of(node.conditions().getFirst().message(), host));
@@ -77,14 +86,24 @@ final class NodeRemedies {
 
   /** Whether no node of the swarm is on the host that has these data. */
   static boolean hasLeft(SwarmView view, SlotData.Home home) {
-    DisplayNames names = new DisplayNames(view);
     return view.nodes().entrySet().stream()
         .filter(each -> !isGone(each.getValue().value()))
         .noneMatch(
             each ->
                 each.getKey().equals(home.node())
                     || home.isOn(
-                        names.node(each.getKey()), each.getValue().value().status().address()));
+                        DisplayNames.hostname(each.getValue().value()),
+                        each.getValue().value().status().address()));
+  }
+
+  /** Whether its host is in the swarm as another node, which then is the home of its slots. */
+  private static boolean hasRejoined(SwarmView view, Node old) {
+    return old.isDown()
+        && view.nodes().values().stream()
+            .map(Versioned::value)
+            .filter(Node::isReady)
+            .filter(node -> Objects.equals(node.status().address(), old.status().address()))
+            .anyMatch(node -> DisplayNames.hostname(node).equals(DisplayNames.hostname(old)));
   }
 
   /** Whether starting its daemon would not bring it back. */
