@@ -106,7 +106,8 @@ public final class DeployCommand implements Callable<Integer> {
         new RolloutOptions.Target(
             stack,
             "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
-            builds::requireOwnImages),
+            builds::requireOwnImages,
+            builds::release),
         body,
         consent);
   }

@@ -57,11 +57,12 @@ public final class RolloutOptions {
    * The stack, and the route that starts its deployment.
    *
    * @param planned runs after each plan, and may refuse it by throwing {@link CommandFailed}
+   * @param accepted runs once a plan is to be carried out, or has nothing to do
    */
-  public record Target(String stack, String path, Runnable planned) {
+  public record Target(String stack, String path, Runnable planned, Runnable accepted) {
     /** One that takes every plan. */
     public Target(String stack, String path) {
-      this(stack, path, () -> {});
+      this(stack, path, () -> {}, () -> {});
     }
   }
 
@@ -92,7 +93,7 @@ public final class RolloutOptions {
           JsonNode plan = client.post(reveal.in(target.path() + "?dryRun=true"), body);
           result.remove("blockedBy");
           target.planned().run();
-          return carryOut(client, out, target.path(), body, consent, result.set("plan", plan));
+          return carryOut(client, out, target, body, consent, result.set("plan", plan));
         } catch (CommandFailed failure) {
           awaitTurn(failure, out, result, end);
         }
@@ -126,7 +127,7 @@ public final class RolloutOptions {
   private int carryOut(
       ApiClient client,
       PrintWriter out,
-      String path,
+      Target target,
       ObjectNode body,
       Consent consent,
       ObjectNode result) {
@@ -136,18 +137,20 @@ public final class RolloutOptions {
       throw new CommandFailed("nothing was changed", 400);
     }
     if (!plan.path("changes").asBoolean()) {
+      target.accepted().run();
       out.println("The stack " + plan.path("stack").asText() + " needs no change.");
       result.put("state", "unchanged");
       return 0;
     }
-    boolean isUndo = !path.endsWith("/deploy");
+    boolean isUndo = !target.path().endsWith("/deploy");
     if (!consent.isGiven(
         isUndo ? "Undo?" : "Deploy?", isUndo ? InScript.PREVIEWS : InScript.ASKS_OR_ACTS)) {
       result.put("state", "planned");
       return 0;
     }
     body.put("plan", plan.path("plan").asText());
-    return follow(client, out, start(client, path, body, result), result);
+    target.accepted().run();
+    return follow(client, out, start(client, target.path(), body, result), result);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

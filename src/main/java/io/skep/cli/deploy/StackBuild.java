@@ -31,7 +31,7 @@ final class StackBuild implements AutoCloseable {
   /** The ID that each name had right after its build. */
   private final Map<String, String> built = new TreeMap<>();
 
-  private boolean isComplete;
+  private boolean isReleased;
 
   StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
     this.isDryRun = isDryRun;
@@ -62,11 +62,13 @@ final class StackBuild implements AutoCloseable {
     } catch (IOException e) {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
-    isComplete = true;
-    if (!isDryRun) {
-      close(); // Users often end the command while it follows the deployment.
-    }
     return node;
+  }
+
+  /** Lets the builds keep their names, unless this is a dry run. */
+  void release() {
+    isReleased = !isDryRun;
+    close(); // Users often end the command while it follows the deployment.
   }
 
   /** Fails if a name has gone to another image since its build, as the plan goes by the names. */
@@ -170,7 +172,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /**
-   * After a failure or a dry run, gives the names back to the images that had them. Otherwise the
+   * Unless the builds are released, gives the names back to the images that had them. Otherwise the
    * next deployment, or a service without a digest, would start a build that nobody has released.
    */
   @Override
@@ -178,7 +180,9 @@ final class StackBuild implements AutoCloseable {
     before.forEach(
         (image, earlier) -> {
           try (ApiClient client = api.connect()) {
-            if ((isDryRun || !isComplete) && !id(client, image).equals(earlier)) {
+            String now = id(client, image);
+            boolean isOwn = built.getOrDefault(image, now).equals(now);
+            if (!isReleased && isOwn && !now.equals(earlier)) {
               if (earlier.isEmpty()) {
                 untag(client, image);
               } else {
