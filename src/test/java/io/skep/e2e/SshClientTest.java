@@ -62,8 +62,15 @@ final class SshClientTest {
       assertThat(on(host, "RELEASE=2 skep deploy --build --dry-run shop").orThrow())
           .contains("update service shop_web");
       assertThat(on(host, "skep deploy shop").orThrow()).contains("needs no change");
+      String declined = "echo n | RELEASE=2 script -qc 'skep deploy --build shop' /dev/null";
+      assertThat(on(host, declined).orThrow()).contains("Deploy?", "nothing was changed");
+      assertThat(on(host, "skep deploy shop").orThrow()).contains("needs no change");
       on(host, "RELEASE=2 skep deploy --build shop").orThrow();
       assertThat(on(host, RUNNING).orThrow()).isEqualTo("2\n");
+
+      on(host, "RELEASE=undone skep deploy --build shop; skep undo --yes --stack shop").orThrow();
+      assertThat(on(host, "skep deploy shop").orThrow())
+          .contains("was rolled back", "needs no change");
 
       nobodyDeploysAnotherOnesBuild(host);
       theDashboardIsForwarded(host);

@@ -95,13 +95,16 @@ final class ImageChoiceTest {
   }
 
   @Test
-  void aBuildThatWasUndoneComesBackOnlyWithAWarning() {
+  void aBuildThatWasUndoneComesBackOnlyIfItIsChosenAgain() {
     bench.build("m1", ONE);
     stacks.deploy(SHOP);
     bench.build("m1", TWO);
     assertThat(warnings(SHOP)).doesNotContain("brings back");
     stacks.deploy(stacks.undo(stacks.deploy(SHOP)));
+    assertThat(planned(SHOP)).isEqualTo("no change");
+    assertThat(warnings(SHOP)).contains("it keeps its image, as shop:latest on m1 was rolled back");
 
+    bench.build("m1", TWO);
     assertThat(planned(SHOP)).isEqualTo(TWO.reference());
     assertThat(warnings(SHOP)).contains("brings back a build that was rolled back");
     bench.build("m1", ONE);

@@ -1,5 +1,7 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
@@ -158,6 +160,14 @@ final class ImageChoice {
               .formatted(host, name));
       return before;
     }
+    List<Deployment> earlier = before == null || isFresh ? List.of() : image.deploymentsOf(build);
+    if (before != null && earlier.stream().anyMatch(each -> hasReleased(each, build))) {
+      remarks.warn(
+          image.service(),
+          "it keeps its image, as %s on %s was rolled back; to deploy that, build or tag it again there"
+              .formatted(name, host));
+      return before;
+    }
     List<String> misfits = image.builds().misfits(build);
     if (!misfits.isEmpty()) {
       remarks.refuse(
@@ -165,7 +175,7 @@ final class ImageChoice {
           "the image %s is built for %s (expected: %s, as its nodes are)"
               .formatted(name, build.image().platform().words(), String.join(" or ", misfits)));
     }
-    if (before != null && !isFresh && image.wasDeployed(build)) {
+    if (!earlier.isEmpty()) {
       remarks.warn(
           image.service(),
           "this brings back a build that was rolled back or replaced, as %s on %s still names it; build again if you do not want it"
@@ -187,6 +197,15 @@ final class ImageChoice {
     return new Pin(
         new PinnedImage(name, build.image().id()),
         List.of(build.image().platform().asConstraint()));
+  }
+
+  /**
+   * Whether a deployment of the build has succeeded since anybody last chose it. After one that has
+   * failed, people correct the files and mean the same build.
+   */
+  private static boolean hasReleased(Deployment deployment, Build build) {
+    return deployment.state() == DeploymentState.SUCCEEDED
+        && build.image().chosen() < deployment.updatedAt().toEpochMilli();
   }
 
   /**

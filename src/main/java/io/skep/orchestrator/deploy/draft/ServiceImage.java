@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.ImageStep;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -263,14 +264,17 @@ final class ServiceImage {
             && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
   }
 
-  /** Whether one of the latest deployments that changed the service has sent this build. */
-  boolean wasDeployed(Build build) {
+  /** Returns those of the latest deployments that changed the service and have sent this build. */
+  List<Deployment> deploymentsOf(Build build) {
     String sent = ImageStep.KIND + new PinnedImage(name, build.image().id()).tag();
     return stack.view().shared().deployments().all().values().stream()
         .map(Versioned::value)
         .filter(deployment -> deployment.finished(sent, false).isPresent())
-        .flatMap(deployment -> deployment.changes().services().stream())
-        .anyMatch(step -> step.changes() && step.name().equals(service()));
+        .filter(
+            deployment ->
+                deployment.changes().services().stream()
+                    .anyMatch(step -> step.changes() && step.name().equals(service())))
+        .toList();
   }
 
   boolean runs(Build build) {
