@@ -11,6 +11,7 @@ import io.skep.agent.memory.Program;
 import io.skep.daemon.Daemon;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.model.NodePorts;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,7 @@ import org.slf4j.LoggerFactory;
 /** A node of the training run: a daemon with simulated containers, and a client of its API. */
 final class TrainingNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrainingNode.class);
+  private static final Set<Integer> RAFT_PORTS = ConcurrentHashMap.newKeySet();
 
   private final String name;
   private final String address;
@@ -83,9 +87,14 @@ final class TrainingNode implements AutoCloseable {
         .formatted(name, replicas);
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
+  /** Two control ports can lead to the same Raft port, which a worker needs for its promotion. */
+  static int freePort() throws IOException {
+    while (true) {
+      try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        if (RAFT_PORTS.add(new NodePorts(probe.getLocalPort()).raft())) {
+          return probe.getLocalPort();
+        }
+      }
     }
   }
 
