@@ -9,6 +9,7 @@ import io.skep.audit.history.RollbackTarget;
 import io.skep.diagnosis.why.Asking;
 import io.skep.diagnosis.why.Story;
 import io.skep.entity.node.NodeCommand;
+import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.Recorded;
@@ -85,6 +86,30 @@ final class RemedyTest {
     Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
     assertThat(story.health().reason()).endsWith("out of memory at its limit of 16 MiB");
     assertThat(story.next().getLast()).startsWith("docker service update --limit-memory 32M web");
+  }
+
+  @Test
+  void aContainerThatEndedWithItsEngineNamesTheHost() {
+    deploy(pinned().build());
+    TaskId task = swarm.view().tasksOf(WEB).iterator().next();
+    TaskStatus ended =
+        swarm
+            .view()
+            .task(task)
+            .orElseThrow()
+            .value()
+            .status()
+            .withError(swarm.clock().instant(), TaskStatus.CONTAINER_ENDED);
+    NodeCondition stopped =
+        NodeCondition.Type.ENGINE_UNAVAILABLE.because("Run \"systemctl start docker\".");
+    MemoryLog log = log();
+    log.write(
+        "node|" + first.id(),
+        new Recorded<>(swarm.user(), new NodeEvent.NodeConditionsChanged(List.of(stopped))));
+    log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(ended)));
+    Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
+    assertThat(story.report().reason()).contains("engine unavailable on n1");
+    assertThat(story.next()).containsExactly("systemctl start docker  # on n1");
   }
 
   @Test

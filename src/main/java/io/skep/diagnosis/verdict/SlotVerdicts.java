@@ -12,6 +12,7 @@ import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Restarts;
 import io.skep.orchestrator.VolumeWait;
 import io.skep.state.RestartBackoff;
+import io.skep.state.SickNodes;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -147,7 +148,11 @@ final class SlotVerdicts {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
     if (task.status().hasLostContainer()) {
-      return of(slot, Phase.RESTARTING, current, () -> "has ended, and its node cannot say how");
+      return of(
+          slot,
+          Phase.RESTARTING,
+          current,
+          () -> "has ended, and its node cannot say how" + sickness(task));
     }
     if (task.isRunning() && !task.isServing()) {
       return of(slot, Phase.RESTARTING, current, () -> "has failed its health check");
@@ -171,6 +176,13 @@ final class SlotVerdicts {
         : VolumeWait.of(task)
             .map(why -> of(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
             .orElseGet(() -> of(slot, Phase.STARTING, current, () -> "is starting" + error));
+  }
+
+  private String sickness(Task task) {
+    return node(task)
+        .flatMap(node -> SickNodes.hindering(node, false).findFirst())
+        .map(it -> ": " + it.summary() + " on " + hostname(Objects.requireNonNull(task.nodeId())))
+        .orElse("");
   }
 
   /** Returns the slot's last ended task, if that was a periodic run of the present spec. */
