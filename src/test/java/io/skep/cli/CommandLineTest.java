@@ -429,8 +429,9 @@ final class CommandLineTest {
     String story =
         """
         {"subject":"service web","service":"s1","reason":"%s","health":{"state":"%s"}}
-        """;
-    answers.put("/skep/v1/why/any/web", new Answer(200, story.formatted(reason, state)));
+        """
+            .formatted(reason, state);
+    answers.put("/skep/v1/why/any/web", new Answer(200, story));
     answers.put(
         "/skep/v1/services/s1/output",
         new Answer(
