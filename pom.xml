@@ -6,7 +6,7 @@
 
   <groupId>io.skep</groupId>
   <artifactId>skep</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Skep</name>
   <description>A container orchestrator that answers Docker's swarm API and keeps every decision</description>
 

@@ -3,7 +3,7 @@
 : "${home:?}"
 
 # The commits of all releases. The exhaustive tier upgrades from each.
-releases='72945a4e 3278b6cb 83e38dd4'
+releases='72945a4e 3278b6cb 83e38dd4 13be9469'
 
 # The JUnit tags of the fast tier. The class io.skep.tiers.Tier has those of all tiers.
 fast_tags='!(engine|cassandra|integration|exhaustive)'

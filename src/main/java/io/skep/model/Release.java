@@ -22,12 +22,15 @@ public record Release(String version, int format) {
   /** The release that introduced format 3. */
   public static final Release THIRD = new Release("0.3.0", 3);
 
+  /** The release that introduced format 4. */
+  public static final Release FOURTH = new Release("0.4.0", 4);
+
   /** This one. Its version is that of the pom. */
-  public static final Release CURRENT = new Release(builtVersion(), 4);
+  public static final Release CURRENT = new Release(builtVersion(), 5);
 
   /** Returns the oldest release that can read this format. */
   public static Release oldestWith(int format) {
-    return Stream.of(FIRST, SECOND, THIRD)
+    return Stream.of(FIRST, SECOND, THIRD, FOURTH)
         .filter(release -> release.format >= format)
         .findFirst()
         .orElse(CURRENT);

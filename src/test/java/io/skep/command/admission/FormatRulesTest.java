@@ -108,8 +108,9 @@ final class FormatRulesTest {
     WayBack way =
         WayBack.OPEN.after(
             List.of(logged(2, "network|n", new NetworkEvent.NetworkCreated(ingress))));
-    assertThat(Stream.of(1, 2, 3, 4).map(way::oldest))
-        .containsExactly(Release.FIRST, Release.SECOND, Release.THIRD, Release.CURRENT);
+    assertThat(Stream.of(1, 2, 3, 4, 5).map(way::oldest))
+        .containsExactly(
+            Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.CURRENT);
   }
 
   @Test
