@@ -38,6 +38,7 @@ final class RoomsTest {
           "command.admission",
           "scheduler",
           "orchestrator",
+          "orchestrator.data",
           "orchestrator.move",
           "orchestrator.oneoff",
           "orchestrator.volume",

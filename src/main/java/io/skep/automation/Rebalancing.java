@@ -80,9 +80,12 @@ public record Rebalancing(
     if (!leavesData(spec)) {
       return Optional.empty();
     }
-    DataPolicy policy = DataPolicy.of(spec);
+    DataPolicy policy = view.dataPolicy(spec);
     if (policy instanceof DataPolicy.Never) {
-      return Optional.of("it has the label " + DataPolicy.LABEL + "=never");
+      return Optional.of(
+          (spec.label(DataPolicy.LABEL).isPresent() ? "it has the label " : "its policy is ")
+              + DataPolicy.LABEL
+              + "=never");
     }
     return isNamed || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
         ? Optional.empty()

@@ -4,6 +4,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
@@ -102,6 +103,13 @@ public interface Commands {
    * @param requestId the unique id of the refused command
    */
   CompletionStage<CommandResult> refusal(String requestId, CommandRefused refused, Meta meta);
+
+  /**
+   * Records a finding or a decision about local volumes.
+   *
+   * @param id a unique ID for the event
+   */
+  CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta);
 
   /** Records that the history before a horizon becomes incomplete. */
   CompletionStage<CommandResult> history(HistoryEvent event, Meta meta);

@@ -8,6 +8,7 @@ import io.skep.entity.access.EntryDecider;
 import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.move.MoveDecider;
 import io.skep.entity.network.NetworkDecider;
@@ -77,6 +78,7 @@ record EntityActors(PersistenceId pid, ViewStates states) {
       case MOVE -> EventSourcedEntity.create(pid, new MoveDecider(id));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
+      case DATA -> EventSourcedEntity.create(pid, new SingleEventDecider<DataEvent>());
       case EXEC -> EventSourcedEntity.create(pid, new EntryDecider());
       case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");

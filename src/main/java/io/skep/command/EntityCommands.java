@@ -1,6 +1,7 @@
 package io.skep.command;
 
 import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DataRules;
 import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.FormatRules;
 import io.skep.command.admission.ManagerRules;
@@ -16,6 +17,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
@@ -264,6 +266,11 @@ public final class EntityCommands implements Commands {
       DeploymentId id, DeploymentCommand command, Meta meta) {
     return jointly(
         DeploymentRules.of(id, command), EntityKind.DEPLOYMENT, id.value(), command, meta);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
+    return jointly(DataRules.of(event), EntityKind.DATA, id, event, meta);
   }
 
   private SwarmView view() {

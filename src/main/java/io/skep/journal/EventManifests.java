@@ -4,6 +4,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
@@ -193,6 +194,16 @@ final class EventManifests {
               entry(MoveEvent.MoveAbandoned.class, "move-abandoned", 1),
               entry(MoveEvent.CopyDiscarded.class, "copy-discarded", 1),
               entry(MoveEvent.MoveForgotten.class, "move-forgotten", 1));
+      case DATA ->
+          Stream.of(
+              entry(DataEvent.VolumeSeen.class, "local-volume-seen", 1),
+              entry(DataEvent.VolumeLost.class, "local-volume-lost", 1),
+              entry(DataEvent.VolumeGivenUp.class, "local-volume-given-up", 1),
+              entry(DataEvent.VolumeDropped.class, "local-volume-dropped", 1),
+              entry(DataEvent.SecondWritersSeen.class, "second-writers-seen", 1),
+              entry(DataEvent.SlotReleased.class, "slot-released", 1),
+              entry(DataEvent.SlotsReturned.class, "slots-returned", 1),
+              entry(DataEvent.LossAccepted.class, "loss-accepted", 1));
       case REQUEST ->
           Stream.of(
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),

@@ -5,6 +5,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.network.NetworkCommand;
@@ -158,5 +159,10 @@ public final class LeaderCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
     return lead(commands -> commands.exec(id, entered, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
+    return lead(commands -> commands.data(id, event, meta));
   }
 }

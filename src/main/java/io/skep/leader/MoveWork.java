@@ -143,9 +143,19 @@ final class MoveWork {
           order(
               steps,
               node,
-              new AgentQuestion.DiscardVolumes(steps.name(), version),
-              _ -> new MoveEvent.CopyDiscarded(part));
+              new AgentQuestion.DiscardVolumes(steps.name(), version, unseen(steps)),
+              kept -> new MoveEvent.CopyDiscarded(part, kept));
     };
+  }
+
+  /** Returns the volumes that the old node does not show to have files right now. */
+  private List<String> unseen(MoveSteps steps) {
+    List<String> volumes = steps.move().present().volumes();
+    return steps.unseen(
+        ask(steps.move().spec().from().id(), new AgentQuestion.SurveyVolumes(volumes, false))
+                instanceof AgentAnswer.Surveyed(VolumeSurvey survey)
+            ? survey
+            : null);
   }
 
   private Meta meta() {

@@ -35,6 +35,8 @@ public enum EntityKind {
   DEPLOYMENT("deployment"),
   /** A move of local volumes from one node to others. */
   MOVE("move"),
+  /** A finding or a decision about local volumes. */
+  DATA("data"),
   /** A request with an {@code Idempotency-Key}. */
   REQUEST("request"),
   /** A command that was refused. */

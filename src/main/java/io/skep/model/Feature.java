@@ -73,7 +73,13 @@ public enum Feature {
   ARCHIVE(4, "the archive of old history", "no history is archived or removed if one is set"),
   /** An earlier leader could not pass the question on. */
   HOST_LOAD(4, "a node's load, memory and disk", "the dashboard does not show them"),
-  MIGRATION(4, "finishing a migration", "only upgraded nodes are asked");
+  MIGRATION(4, "finishing a migration", "only upgraded nodes are asked"),
+  VOLUME_RECORDS(
+      5,
+      "a finding or decision about a local volume",
+      "lost volumes are not noticed, and the commands that repair them are refused"),
+  /** An earlier leader would ignore it. */
+  DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move");
 
   private final int format;
   private final String title;

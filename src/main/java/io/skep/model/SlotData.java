@@ -56,6 +56,11 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       this(source, volume, node, hostname, address, writer, false, List.of(), List.of());
     }
 
+    /** Returns the node with its name and address. */
+    public DataHost host() {
+      return new DataHost(node, hostname, address);
+    }
+
     /** Whether only a label says so: no task of the slot has run with the volume yet. */
     public boolean isNamed() {
       return writer == 0;

@@ -142,7 +142,7 @@ final class Departures {
 
   private boolean staysWithData(SlotTask task) {
     return service != null
-        && DataPolicy.of(service.spec()) instanceof DataPolicy.Never
+        && view.dataPolicy(service.spec()) instanceof DataPolicy.Never
         && !view.shared().homes().of(task.task()).homes().isEmpty();
   }
 

@@ -137,7 +137,10 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     return Objects.requireNonNull(services.get(id))
         .end()
         .service(id)
-        .filter(it -> DataPolicy.of(it.value().spec()) instanceof DataPolicy.Never)
+        .filter(
+            it ->
+                Objects.requireNonNull(services.get(id)).end().dataPolicy(it.value().spec())
+                    instanceof DataPolicy.Never)
         .isPresent();
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
@@ -130,6 +131,10 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> onNode(before, after, new NodeId(event.id()));
+      case DataEvent changed ->
+          changed.services().stream()
+              .flatMap(name -> after.serviceNamed(name).stream())
+              .collect(Collectors.toSet());
       case MoveEvent _ ->
           after.services().keySet().stream()
               .filter(id -> mayMove(after, new MoveId(event.id()), after.services().get(id)))
@@ -180,7 +185,9 @@ public final class ServicePlanner implements Planner<ServiceId> {
             .isPresent()) {
       return Set.of(task.serviceId());
     }
-    return state == TaskState.PENDING || (state != null && !TaskState.RUNNING.isAfter(state))
+    return state == TaskState.PENDING
+            || (task != null && task.needsRoom())
+            || (state != null && !TaskState.RUNNING.isAfter(state))
         ? serviceOf(after, after, event)
         : Set.of();
   }

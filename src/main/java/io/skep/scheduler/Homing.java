@@ -105,7 +105,7 @@ record Homing(
   }
 
   private Choice choose(Task task, Service service, Home home) {
-    DataPolicy policy = DataPolicy.of(service.spec());
+    DataPolicy policy = view.dataPolicy(service.spec());
     if (policy instanceof DataPolicy.Freely) {
       return new Leave(DataPolicy.LABEL + "=freely");
     }

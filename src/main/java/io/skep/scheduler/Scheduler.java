@@ -97,7 +97,7 @@ public final class Scheduler {
             pending.roomMayHaveCome(); // Its slots may have given up their volumes of a group.
           }
         }
-        case VOLUME, MOVE -> pending.roomMayHaveCome();
+        case SWARM, VOLUME, MOVE, DATA -> pending.roomMayHaveCome();
         default -> {}
       }
     }

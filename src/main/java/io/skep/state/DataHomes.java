@@ -1,9 +1,11 @@
 package io.skep.state;
 
+import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.DataHost;
 import io.skep.model.Feature;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
@@ -11,6 +13,7 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
@@ -26,9 +29,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
@@ -57,7 +60,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return services.getOrDefault(service, HashTreePMap.<Long, SlotData>empty());
   }
 
-  /** Whether the task is on a node from which a rollback has called its slot back. */
+  /**
+   * Whether the task is on a node from which a rollback or an operator has called its slot back.
+   */
   public boolean isCalledBack(Task task) {
     return task.nodeId() != null
         && of(task).homes().stream()
@@ -135,9 +140,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   private DataHomes with(Task task, SlotData data) {
-    String name = OneOff.ownerName(task.serviceName());
+    return with(OneOff.ownerName(task.serviceName()), task.slot(), data);
+  }
+
+  private DataHomes with(String name, long slot, SlotData data) {
     PMap<Long, SlotData> slots =
-        data.homes().isEmpty() ? of(name).minus(task.slot()) : of(name).plus(task.slot(), data);
+        data.homes().isEmpty() ? of(name).minus(slot) : of(name).plus(slot, data);
     return new DataHomes(slots.isEmpty() ? services.minus(name) : services.plus(name, slots));
   }
 
@@ -169,8 +177,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     Task task = entry.value();
     ContainerStatus container = status.containerStatus();
     boolean runs = status.state() == TaskState.RUNNING;
-    if (!runs
-        && (status.state() != TaskState.STARTING || container == null || container.pid() == 0)) {
+    if (!hasStarted(status)) {
       return Optional.empty();
     }
     boolean keepsVolumes =
@@ -232,34 +239,70 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             .isPresent();
   }
 
+  /** Whether a task with this status has a container that runs, and so may write. */
+  static boolean hasStarted(TaskStatus status) {
+    ContainerStatus container = status.containerStatus();
+    return status.state() == TaskState.RUNNING
+        || (status.state() == TaskState.STARTING && container != null && container.pid() != 0);
+  }
+
   private static SlotData.Home home(String source, Versioned<Task> entry, NodeId id, Node node) {
-    Task task = entry.value();
-    Optional<NodeDescription> description = Optional.ofNullable(node.description());
-    Optional<Platform> platform = description.map(NodeDescription::platform);
-    String hostname = description.map(NodeDescription::hostname).orElse(id.value());
+    MoveSpec.Host host = Moves.host(id, node);
+    return new SlotData.Home(
+        source,
+        expanded(source, entry.value(), id, node),
+        id,
+        host.hostname(),
+        host.address(),
+        entry.createdIndex());
+  }
+
+  /** Returns the name that a task's volume has on its node. */
+  static String expanded(String source, Task task, NodeId id, Node node) {
+    Optional<Platform> platform =
+        Optional.ofNullable(node.description()).map(NodeDescription::platform);
     TaskContext context =
         new TaskContext(
             OneOff.owner(task.serviceId()).value(),
             OneOff.ownerName(task.serviceName()),
             task.serviceLabels(),
             id.value(),
-            hostname,
+            Moves.host(id, node).hostname(),
             platform.map(Platform::os).orElse(""),
             platform.map(Platform::architecture).orElse(""),
             "",
             "",
             task.slot() == 0 ? id.value() : Long.toString(task.slot()));
-    String address = Objects.requireNonNullElse(node.status().address(), "");
-    return new SlotData.Home(
-        source, expanded(source, context), id, hostname, address, entry.createdIndex());
-  }
-
-  private static String expanded(String source, TaskContext context) {
     try {
       return Template.expand(source, context.dot());
     } catch (TemplateException e) {
-      return source; // It is only shown, and a fold must not fail.
+      return source; // The task is rejected, and a fold must not fail.
     }
+  }
+
+  /** Returns these homes without those that a slot has for some sources. */
+  DataHomes without(String service, long slot, Predicate<String> sources) {
+    SlotData data = of(service).getOrDefault(slot, SlotData.NONE);
+    List<SlotData.Home> left =
+        data.homes().stream().filter(home -> !sources.test(home.source())).toList();
+    return with(service, slot, new SlotData(left, null, data.used()));
+  }
+
+  /** Returns these homes after the event with this index has called a slot back to a host. */
+  DataHomes returned(VolumeUser user, String volume, DataHost host, long index) {
+    SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
+    SlotData.Home there =
+        new SlotData.Home(
+            user.source(),
+            user.source().equals(AnonymousVolumes.SOURCE) ? user.source() : volume,
+            host.id(),
+            host.hostname(),
+            host.address(),
+            index);
+    SlotData.Home home =
+        data.of(List.of(user.source())).stream().findFirst().map(there::after).orElse(there);
+    SlotData.Move back = new SlotData.Move(index, host.id(), List.of(home));
+    return with(user.service(), user.slot(), data.with(back).rolledBack(index));
   }
 
   /** Drops the removed services that wrote longest ago. */

@@ -1,9 +1,11 @@
 package io.skep.state;
 
 import io.skep.entity.retention.DerivedState;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.ServiceId;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.data.VolumeRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +59,8 @@ public final class DerivedStates {
         addresses.lastVxlan(),
         addresses.lastPorts(),
         homes,
-        view.clockOffset());
+        view.clockOffset(),
+        view.shared().localVolumes().all());
   }
 
   private static DerivedState.Network network(NetworkId id, NetworkAddresses network) {
@@ -115,7 +118,25 @@ public final class DerivedStates {
     return view.withDerived(
         restarts,
         HashTreePMap.from(derived.removals()),
-        view.shared().withAddresses(addresses).withHomes(homes(view, derived)));
+        view.shared()
+            .withAddresses(addresses)
+            .withHomes(homes(view, derived))
+            .withLocalVolumes(records(view, derived)));
+  }
+
+  /** An earlier release has stored no records, so its homes stand in for those that are gone. */
+  private static VolumeRecords records(SwarmView view, DerivedState derived) {
+    List<VolumeRecord> recorded = derived.volumes();
+    if (recorded == null) {
+      return view.allows(Feature.VOLUME_RECORDS)
+          ? VolumeRecords.NONE
+          : view.shared().localVolumes().completedFrom(homes(view, derived));
+    }
+    VolumeRecords records = VolumeRecords.NONE;
+    for (VolumeRecord record : recorded) {
+      records = records.with(record);
+    }
+    return records;
   }
 
   /** Without recorded homes, those stay that follow from the remaining tasks. */

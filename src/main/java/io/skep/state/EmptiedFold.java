@@ -91,7 +91,7 @@ final class EmptiedFold {
       case VOLUME -> shared.volumes().without(new VolumeId(id)).in(before, logged);
       case DEPLOYMENT ->
           shared.deployments().without(List.of(new DeploymentId(id))).in(before, logged);
-      case SWARM, NODE, SUBSCRIPTION, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case SWARM, NODE, SUBSCRIPTION, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           view.at(logged.index());
     };
   }

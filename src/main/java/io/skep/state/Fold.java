@@ -69,7 +69,8 @@ final class Fold {
     SwarmView next =
         logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
             ? EmptiedFold.apply(view, logged)
-            : DataHomes.follow(view, changed(view, logged), logged);
+            : VolumeRecordFold.follow(
+                view, DataHomes.follow(view, changed(view, logged), logged), logged);
     next = Volumes.follow(view, next, logged);
     return logged.derived() == null ? next : DerivedStates.in(next, logged.derived());
   }
@@ -96,7 +97,7 @@ final class Fold {
       case ACCESS ->
           view.withPolicy(
               logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
-      case REQUEST, REFUSAL, EXEC, TERM -> view.at(logged.index());
+      case DATA, REQUEST, REFUSAL, EXEC, TERM -> view.at(logged.index());
     };
   }
 

@@ -21,6 +21,7 @@ import org.pcollections.PMap;
  * @param names the ids by kind and name
  * @param addresses the subnets of networks, and the addresses of services and tasks
  * @param homes the nodes that have the local volumes of slots
+ * @param localVolumes the records of those volumes, and of their old copies
  */
 public record SharedObjects(
     PMap<SecretId, Versioned<SealedPayload>> secrets,
@@ -33,7 +34,14 @@ public record SharedObjects(
     DataHomes homes,
     Deployments deployments,
     Volumes volumes,
-    Moves moves) {
+    Moves moves,
+    VolumeRecords localVolumes) {
+
+  /** Takes the records from the homes if an earlier release has stored the state. */
+  public SharedObjects {
+    localVolumes = localVolumes == null ? VolumeRecords.NONE.completedFrom(homes) : localVolumes;
+  }
+
   /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
@@ -47,7 +55,8 @@ public record SharedObjects(
           DataHomes.NONE,
           Deployments.NONE,
           Volumes.NONE,
-          Moves.NONE);
+          Moves.NONE,
+          VolumeRecords.NONE);
 
   /**
    * Returns the id of the object with this kind (secret, config, network, subscription) and exact
@@ -68,7 +77,7 @@ public record SharedObjects(
               .map(each -> each.value().name());
       case VOLUME -> volumes.get(new VolumeId(id)).map(Volume::name);
       case DEPLOYMENT -> deployments.get(new DeploymentId(id)).map(each -> each.spec().stack());
-      case SWARM, NODE, SERVICE, TASK, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case SWARM, NODE, SERVICE, TASK, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
   }
@@ -103,7 +112,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withConfigs(
@@ -119,7 +129,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withNetworks(
@@ -135,7 +146,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withAddresses(AddressAllocations next) {
@@ -150,7 +162,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withNodeNumbers(NodeNumbers next) {
@@ -165,7 +178,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withSubscriptions(
@@ -181,7 +195,8 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withHomes(DataHomes next) {
@@ -196,7 +211,8 @@ public record SharedObjects(
         next,
         deployments,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withDeployments(Deployments next) {
@@ -211,7 +227,8 @@ public record SharedObjects(
         homes,
         next,
         volumes,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withVolumes(Volumes next) {
@@ -226,7 +243,8 @@ public record SharedObjects(
         homes,
         deployments,
         next,
-        moves);
+        moves,
+        localVolumes);
   }
 
   SharedObjects withMoves(Moves next) {
@@ -241,6 +259,23 @@ public record SharedObjects(
         homes,
         deployments,
         volumes,
+        next,
+        localVolumes);
+  }
+
+  SharedObjects withLocalVolumes(VolumeRecords next) {
+    return new SharedObjects(
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments,
+        volumes,
+        moves,
         next);
   }
 }

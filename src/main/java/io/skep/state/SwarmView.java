@@ -16,6 +16,9 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -152,7 +155,7 @@ public record SwarmView(
       case NETWORK -> !shared.networks().containsKey(new NetworkId(id));
       case VOLUME -> !shared.volumes().all().containsKey(new VolumeId(id));
       case DEPLOYMENT -> !shared.deployments().underWay().containsKey(new DeploymentId(id));
-      case REQUEST -> true;
+      case DATA, REQUEST -> true;
       case SWARM, NODE, SUBSCRIPTION, MOVE, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
@@ -364,5 +367,18 @@ public record SwarmView(
   /** Whether the swarm's format has this feature. */
   public boolean allows(Feature feature) {
     return feature.isIn(format());
+  }
+
+  /** Returns the policy of services that have none of their own, by the swarm's label. */
+  public DataPolicy defaultDataPolicy() {
+    SwarmSpec spec = cluster == null ? null : cluster.value().spec();
+    return spec == null || !allows(Feature.DEFAULT_DATA_POLICY)
+        ? DataPolicy.DEFAULT
+        : DataPolicy.ofSwarm(spec.labels());
+  }
+
+  /** Returns when the slots of a service may leave their data in this swarm. */
+  public DataPolicy dataPolicy(ServiceSpec spec) {
+    return DataPolicy.of(spec, defaultDataPolicy());
   }
 }

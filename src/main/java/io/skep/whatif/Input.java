@@ -35,7 +35,7 @@ record Input(LoggedEvent event, Automatic.@Nullable Kind automation) {
     }
     boolean outside =
         switch (event.kind()) {
-          case SWARM, NODE, SECRET, CONFIG, NETWORK, MOVE -> true;
+          case SWARM, NODE, SECRET, CONFIG, NETWORK, MOVE, DATA -> true;
           // The replay has tasks of its own, so where a volume was attached does not matter.
           case VOLUME ->
               event.recorded().event() instanceof VolumeEvent.VolumeCreated

@@ -13,6 +13,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
@@ -71,6 +72,8 @@ final class EventFormTest {
                 DeploymentEvent.class,
                 MoveEvent.class,
                 MoveEvent.Step.class,
+                DataEvent.class,
+                DataEvent.OfVolume.class,
                 RequestEvent.class,
                 SecretEvent.class,
                 ConfigEvent.class,

@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import io.skep.command.Commands;
 import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DataRules;
 import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.MoveRules;
@@ -22,6 +23,7 @@ import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.move.MoveCommand;
@@ -273,5 +275,11 @@ public class InMemoryCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
     return decide("exec|" + id, new SingleEventDecider<ContainerEntered>(), entered, meta);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
+    return judged(
+        DataRules.of(event), () -> decide("data|" + id, new SingleEventDecider<>(), event, meta));
   }
 }

@@ -9,6 +9,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
@@ -153,6 +154,7 @@ public record EventSummary(
       }
       case DeploymentEvent event -> DeploymentSummary.of(by, after, logged.id(), event);
       case MoveEvent event -> MoveSummary.of(by, after, logged.id(), event);
+      case DataEvent event -> DataSummary.of(by, event);
       case VolumeEvent event ->
           VolumeSummary.of(
               by, shared(before, after, logged), before, new VolumeId(logged.id()), event);

@@ -71,7 +71,7 @@ final class EventTopics {
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null);
       case DEPLOYMENT -> ofDeployment(event);
-      case MOVE -> Topic.of(Kind.SERVICE, null);
+      case MOVE, DATA -> Topic.of(Kind.SERVICE, null);
       case SUBSCRIPTION -> Topic.ANYTHING;
     };
   }
@@ -100,7 +100,7 @@ final class EventTopics {
 
   private static Kind kind(LoggedEvent event) {
     return switch (event.kind()) {
-      case SERVICE, TASK, DEPLOYMENT, MOVE -> Kind.SERVICE;
+      case SERVICE, TASK, DEPLOYMENT, MOVE, DATA -> Kind.SERVICE;
       case NODE -> Kind.NODE;
       case NETWORK -> Kind.NETWORK;
       case SECRET -> Kind.SECRET;

@@ -87,7 +87,8 @@ public final class HistoryReader {
   private static boolean isOfState(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case SWARM, NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME -> true;
-      case SUBSCRIPTION, DEPLOYMENT, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
+      case SUBSCRIPTION, DEPLOYMENT, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+          false;
     };
   }
 

@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.move.MoveSpec;
@@ -141,6 +142,11 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
               || (isService ? served.isOfService(wanted) : served.concerns(wanted));
       case CommandRefused refused -> isRefusal(refused);
       case MoveEvent.MoveStarted started -> isId(first.id()) || concerns(started.spec());
+      case DataEvent event ->
+          event.services().contains(wanted)
+              || (!isService
+                  && event instanceof DataEvent.OfVolume it
+                  && it.target().volume().equals(wanted));
       case TaskCreated created when isService ->
           OneOff.ownerName(created.serviceName()).equals(wanted)
               || isId(OneOff.owner(created.serviceId()).value());

@@ -87,7 +87,7 @@ public final class KeptEvents {
           isWithin(event, IN_MEMORY)
               || (!event.type().equals("request-served") && isWithin(event, keyMemory));
       case EXEC -> isWithin(event, IN_MEMORY);
-      case REFUSAL -> false;
+      case DATA, REFUSAL -> false;
     };
   }
 

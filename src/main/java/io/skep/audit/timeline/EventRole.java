@@ -1,6 +1,7 @@
 package io.skep.audit.timeline;
 
 import io.skep.audit.history.EventFilter;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
@@ -45,10 +46,13 @@ public enum EventRole {
       case CommandRefused _,
           DeploymentEvent.DeploymentFailed _,
           MoveEvent.MoveAbandoned _,
+          DataEvent.VolumeLost _,
+          DataEvent.VolumeGivenUp _,
           VolumeEvent.VolumeFailed _,
           SubscriptionEvent.DeliveryStopped _ ->
           FAILURE;
       case DeploymentEvent.StepFinished step -> failureIf(step.problem() != null);
+      case DataEvent.SecondWritersSeen it -> it.containers().isEmpty() ? OUTCOME : FAILURE;
       case DeploymentEvent.DeploymentEnded _ -> OUTCOME;
       case ServiceEvent.ServiceRolledBack _ -> failureIf(!isStep(logged));
       case ServiceEvent.UpdateStatusChanged(UpdateStatus status) ->

@@ -1,5 +1,6 @@
 package io.skep.command.admission;
 
+import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterCommand.FinishUpgrade;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
@@ -9,6 +10,7 @@ import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
 import io.skep.model.Feature;
 import io.skep.model.Rejection;
+import io.skep.model.spec.DataPolicy;
 import io.skep.state.SwarmView;
 import io.skep.state.WayBack;
 import java.util.List;
@@ -33,6 +35,11 @@ public final class FormatRules {
         && create.spec().hasDriver()
         && !view.allows(Feature.SECRET_DRIVERS)) {
       return Optional.of(Feature.SECRET_DRIVERS.refusal());
+    }
+    if (command instanceof ClusterCommand.UpdateSwarm update
+        && !DataPolicy.ofSwarm(update.spec().labels()).equals(DataPolicy.DEFAULT)
+        && !view.allows(Feature.DEFAULT_DATA_POLICY)) {
+      return Optional.of(Feature.DEFAULT_DATA_POLICY.refusal());
     }
     return feature(command).filter(_ -> keepsFirstFormat(view)).map(Feature::refusal);
   }

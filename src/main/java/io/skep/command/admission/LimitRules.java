@@ -180,7 +180,7 @@ public final class LimitRules {
       case SUBSCRIPTION ->
           Optional.ofNullable(shared.subscriptions().get(new SubscriptionId(id)))
               .map(entry -> entry.value().spec());
-      case TASK, DEPLOYMENT, MOVE, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case TASK, DEPLOYMENT, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
   }

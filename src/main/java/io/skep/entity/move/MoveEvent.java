@@ -1,5 +1,6 @@
 package io.skep.entity.move;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +67,19 @@ public sealed interface MoveEvent {
   /** The old node's availability is drain. */
   record DrainBegun(int part) implements Step {}
 
-  /** The new node has nothing left of the part that was given up. */
-  record CopyDiscarded(int part) implements Step {}
+  /**
+   * The new node has no volume of the part that was given up under its real name.
+   *
+   * @param kept the names under which it keeps copies, by the volume's real name
+   */
+  record CopyDiscarded(
+      int part, @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> kept)
+      implements Step {
+    /** Copies the map. */
+    public CopyDiscarded {
+      kept = Immutable.sortedOrEmpty(kept);
+    }
+  }
 
   /** The swarm was restored. The nodes may have gone on since the backup, so they get no order. */
   record MoveForgotten() implements MoveEvent {}

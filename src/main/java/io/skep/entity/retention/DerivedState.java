@@ -7,6 +7,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastPorts the port that was assigned last, by protocol
  * @param homes where slots have their volumes; null in events of earlier versions
  * @param clockOffset that of the clock by which the times of restarts are given
+ * @param volumes the records of local volumes; null if there are none, and in earlier versions
  */
 public record DerivedState(
     List<Restarts> restarts,
@@ -33,7 +35,8 @@ public record DerivedState(
     long lastVxlan,
     Map<String, Long> lastPorts,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long clockOffset) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long clockOffset,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<VolumeRecord> volumes) {
   /** Copies the lists and maps. */
   public DerivedState {
     restarts = List.copyOf(restarts);
@@ -42,6 +45,7 @@ public record DerivedState(
     services = Map.copyOf(services);
     lastPorts = Map.copyOf(lastPorts);
     homes = Immutable.list(homes);
+    volumes = volumes == null || volumes.isEmpty() ? null : List.copyOf(volumes);
   }
 
   /** The local volumes of one slot of the service with this name. */
@@ -106,6 +110,11 @@ public record DerivedState(
         + (homes == null
             ? 0
             : homes.stream().mapToLong(each -> each.data().homes().size() * 15L + 5).sum())
+        + (volumes == null
+            ? 0
+            : volumes.stream()
+                .mapToLong(each -> 20L + 10L * (each.users().size() + each.owner().size()))
+                .sum())
         + services.size() * 10L
         + removals.size() * 4L;
   }

@@ -1,8 +1,11 @@
 package io.skep.entity.service;
 
 import io.skep.model.Sealed;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
 import io.skep.model.spec.UpdateState;
@@ -142,7 +145,13 @@ public record Service(
   /** Whether the present update or rollback starts a new task before it stops the old one. */
   public boolean startsFirst() {
     UpdateConfig config = rolloutConfig();
-    return config != null && UpdateOrder.START_FIRST.is(config.order());
+    TaskSpec task = spec.taskTemplate();
+    boolean hasOneWriter =
+        task != null
+            && !LocalVolumes.of(task).isEmpty()
+            && DataPolicy.isChosenNever(spec, DataPolicy.DEFAULT)
+            && !DataPolicy.shares(spec);
+    return config != null && UpdateOrder.START_FIRST.is(config.order()) && !hasOneWriter;
   }
 
   /** Whether an update or rollback is paused. */

@@ -32,6 +32,11 @@ public final class LocalVolumes {
           "/*|/+(dev|proc|sys|run|var/run|lib/modules|etc/(localtime|timezone|hosts|resolv\\.conf))"
               + "(/.*)?");
 
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][\\w.-]*");
+
+  /** The longest name of a directory, which is also that of a volume. */
+  public static final int MAX_NAME_LENGTH = 255;
+
   private LocalVolumes() {}
 
   /**
@@ -62,6 +67,11 @@ public final class LocalVolumes {
     List<String> all = new ArrayList<>(sources(spec, mount -> isLocal(mount) || isOwnPath(mount)));
     all.add(AnonymousVolumes.SOURCE);
     return all;
+  }
+
+  /** Whether a text can be the name of a local volume, and so is no path and no template. */
+  public static boolean isName(String name) {
+    return name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches();
   }
 
   /** Whether each host has this path, and keeps no data of a service there. */

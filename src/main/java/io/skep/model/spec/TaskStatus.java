@@ -35,11 +35,14 @@ public record TaskStatus(
    */
   public static final String AWAITS_DISK = "waiting for the node's disk: ";
 
-  /** How it begins on a host that has taken the place of the one with the task's data. */
+  /** How it begins on a node that does not find the files of one of the task's volumes. */
   public static final String AWAITS_DATA = "waiting for its data: ";
 
-  /** A part of it on a host whose data were moved after the backup that the swarm is from. */
-  public static final String DATA_MOVED = ", which has moved from this host to ";
+  /** How it begins while another container runs the same program on one of its volumes. */
+  public static final String AWAITS_WRITER = "waiting for the other writer ";
+
+  /** A part of the error by which nodes of 0.4.0 say that a move has taken a volume away. */
+  private static final String DATA_MOVED = ", which has moved from this host to ";
 
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";

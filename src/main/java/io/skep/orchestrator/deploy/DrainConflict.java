@@ -42,7 +42,7 @@ public record DrainConflict(DeploymentId id, String stack, List<String> withData
   }
 
   private static boolean leaves(SwarmView view, ServiceSpec spec, NodeId node) {
-    DataPolicy policy = DataPolicy.of(spec);
+    DataPolicy policy = view.dataPolicy(spec);
     List<String> volumes =
         Optional.ofNullable(spec.taskTemplate()).map(LocalVolumes::of).orElse(List.of());
     return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)

@@ -40,6 +40,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("cluster volumes", entries(view.shared().volumes().all()));
     parts.put("addresses", single(view.shared().addresses()));
     parts.put("homes of volumes", entries(view.shared().homes().services()));
+    parts.put("local volumes", entries(view.shared().localVolumes().byName()));
     parts.put("node numbers", single(view.shared().nodeNumbers()));
     return new ViewDigest(FoldVersion.current(), parts);
   }

@@ -142,8 +142,26 @@ components:
     OldCopyKeptData: { description: The old node keeps its copy under other names. }
     DrainBegunData: { description: "All has moved, and the old node drains." }
     MoveAbandonedData: { description: "A move has failed, or was cancelled." }
-    CopyDiscardedData: { description: The new node has deleted its copy of what has not moved. }
+    CopyDiscardedData:
+      description: The new node has deleted its copy of what has not moved, or set it aside.
+      properties:
+        kept: { description: "the names of the copies that it keeps, by volume" }
     MoveForgottenData: { description: "A move has ended, as the swarm was restored." }
+    VolumeSeenData:
+      description: A node has a local volume.
+      properties:
+        replaced: { description: whether it is another volume than the recorded one }
+    VolumeLostData: { description: A node does not find the files of a local volume. }
+    VolumeGivenUpData:
+      description: Tasks may start with an empty volume in place of a lost one.
+      properties:
+        asked: { description: "whether an operator has decided so, and not a policy" }
+    VolumeDroppedData: { description: "A local volume is gone, and no service needs it." }
+    SecondWritersSeenData:
+      description: These containers run the same program on a local volume; none if that has ended.
+    SlotReleasedData: { description: A slot may start on any node without its data. }
+    SlotsReturnedData: { description: Slots return to older copies of their volumes. }
+    LossAcceptedData: { description: An operator accepts that a service has left or lost data. }
     RequestBegunData: { description: A request with an Idempotency-Key has begun. }
     RequestAnsweredData:
       description: Such a request has got the response that repetitions get too.

@@ -65,6 +65,7 @@ public final class OwnLabels {
                   MEMORY,
                   AnonymousVolumes.LABEL,
                   DataHosts.LABEL,
+                  DataPolicy.SHARE_LABEL,
                   StartAfter.LABEL,
                   UpdateDeadline.LABEL,
                   CanaryPolicy.LABEL,

@@ -1,5 +1,6 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
 import io.skep.model.spec.swarm.CaConfig;
@@ -132,6 +133,11 @@ public final class SwarmSpecs {
     long expiry = ca == null ? 0 : ca.nodeCertExpiry();
     DispatcherConfig dispatcher = spec.dispatcher();
     return SpecFaults.first(
+        () ->
+            Optional.ofNullable(spec.labels())
+                .map(labels -> labels.get(DataPolicy.LABEL))
+                .flatMap(DataPolicy::checkDefault)
+                .map(SpecFault::invalid),
         () ->
             SpecFaults.invalidIf(
                 expiry != 0 && expiry < LEAST_CERT_EXPIRY,

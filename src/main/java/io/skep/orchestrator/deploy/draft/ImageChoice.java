@@ -4,6 +4,7 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
+import io.skep.model.data.Program;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.container.ImageName;
 import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
@@ -108,7 +109,7 @@ final class ImageChoice {
   }
 
   private String right() {
-    return "use:image:name=" + SecondWriters.repository(name);
+    return "use:image:name=" + Program.repository(name);
   }
 
   private Optional<Pin> built(Remarks remarks) {

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.data.Program;
 import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.deploy.Holdings;
@@ -129,15 +129,11 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
   }
 
   static boolean sameProgram(String image, String other) {
-    return repository(image).equals(repository(other));
+    return Program.repository(image).equals(Program.repository(other));
   }
 
   /** Whether a volume or path is not one of those to which all programs of a host may write. */
   static boolean mayHoldData(String source) {
     return !LocalVolumes.isOfEachHost(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
-  }
-
-  static String repository(String image) {
-    return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 }

@@ -9,6 +9,7 @@ import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
+import io.skep.model.data.Program;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
@@ -68,7 +69,7 @@ public record StackImages(
                     new Action(verb, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels()))))) {
       return Reach.NOTHING;
     }
-    String repository = SecondWriters.repository(DeclaredSpec.image(service.spec()));
+    String repository = Program.repository(DeclaredSpec.image(service.spec()));
     return ImageNames.toUse(repository, present).stream().allMatch(rights::allow)
         ? Reach.PIN
         : Reach.ASK;

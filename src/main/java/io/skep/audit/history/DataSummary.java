@@ -1,0 +1,56 @@
+package io.skep.audit.history;
+
+import io.skep.entity.data.DataEvent;
+import io.skep.model.spec.DataPolicy;
+import java.util.stream.Collectors;
+
+/** Says in a line what a finding or a decision about local volumes means. */
+final class DataSummary {
+  private DataSummary() {}
+
+  static EventSummary of(String by, DataEvent event) {
+    String services = String.join(", ", event.services());
+    return switch (event) {
+      case DataEvent.OfVolume it ->
+          new EventSummary(
+              by,
+              "volume " + it.target().volume(),
+              "",
+              "of %s on %s %s".formatted(services, it.target().host().hostname(), words(it)));
+      case DataEvent.SlotReleased(String service, long slot) ->
+          new EventSummary(
+              by, "service " + service, "", "may start slot " + slot + " without its data");
+      case DataEvent.SlotsReturned it ->
+          new EventSummary(
+              by,
+              "service " + services,
+              "",
+              "returns to %s on %s"
+                  .formatted(
+                      it.volumes().stream()
+                          .map(DataEvent.Returned::copy)
+                          .distinct()
+                          .collect(Collectors.joining(", ")),
+                      it.host().hostname()));
+      case DataEvent.LossAccepted _ ->
+          new EventSummary(
+              by, "service " + services, "", "goes on without the data that it has left or lost");
+    };
+  }
+
+  private static String words(DataEvent.OfVolume event) {
+    return switch (event) {
+      case DataEvent.VolumeSeen it when it.replaced() ->
+          "was replaced by another volume of its name, which " + it.state().words("");
+      case DataEvent.VolumeSeen it -> it.state().words("");
+      case DataEvent.VolumeLost it -> it.state().words(it.movedTo());
+      case DataEvent.VolumeGivenUp it ->
+          "starts empty, " + (it.asked() ? "as asked" : "by the policy " + DataPolicy.LABEL);
+      case DataEvent.VolumeDropped _ -> "is gone, and no service needs it";
+      case DataEvent.SecondWritersSeen it ->
+          it.containers().isEmpty()
+              ? "has no second writer any more"
+              : "has a second writer: " + String.join(" and ", it.containers());
+    };
+  }
+}

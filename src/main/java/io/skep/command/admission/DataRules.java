@@ -1,0 +1,47 @@
+package io.skep.command.admission;
+
+import io.skep.entity.data.DataEvent;
+import io.skep.model.Feature;
+import io.skep.model.Rejection;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rules for findings and decisions about local volumes. */
+public final class DataRules {
+  private DataRules() {}
+
+  /** Returns the rule for an event: the swarm has its format, and its record is unchanged. */
+  public static AdmissionRule of(DataEvent event) {
+    Map<String, String> locks =
+        event instanceof DataEvent.OfVolume it
+            ? Map.of("a local volume", it.target().host().id() + "/" + it.target().volume())
+            : Map.of();
+    return new AdmissionRule(locks, view -> against(view, event));
+  }
+
+  private static Optional<Rejection> against(SwarmView view, DataEvent event) {
+    if (!view.allows(Feature.VOLUME_RECORDS)) {
+      return Optional.of(Feature.VOLUME_RECORDS.refusal());
+    }
+    if (event instanceof DataEvent.OfVolume it
+        && new LocalData(view)
+            .find(it.target().host().id(), it.target().volume())
+            .filter(record -> record.version() == it.target().version())
+            .isEmpty()) {
+      return Optional.of(
+          new Outdated(
+              "volume %s on %s has changed meanwhile; try again"
+                  .formatted(it.target().volume(), it.target().host().hostname())));
+    }
+    return Optional.empty();
+  }
+
+  private record Outdated(String message) implements Rejection {
+    @Override
+    public Code code() {
+      return Code.FAILED_PRECONDITION;
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.skep.model.data;
+
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.ImageName;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a container runs. It tells a second instance of a server from a backup script or a sidecar.
+ *
+ * @param imageId empty if it is not known
+ */
+public record Program(String image, String imageId, List<String> entrypoint, List<String> command) {
+  /** Programs whose options name what they run, as in {@code sh -c} or {@code java -jar}. */
+  private static final Pattern INTERPRETER =
+      Pattern.compile(
+          "(ba|da|a|z|k)?sh|python[\\d.]*|java|node|ruby|perl|php|tini|dumb-init|env|su|sudo|runuser|setpriv");
+
+  /** Servers that are the same program in any image. */
+  private static final Set<String> SERVERS = Set.of("postgres", "redis-server", "valkey-server");
+
+  /** Copies the lists. */
+  public Program {
+    entrypoint = List.copyOf(entrypoint);
+    command = List.copyOf(command);
+  }
+
+  /** Returns the program of a service's spec, without the defaults of its image. */
+  public static Program of(ContainerSpec spec) {
+    return new Program(
+        Objects.requireNonNullElse(spec.image(), ""),
+        "",
+        Objects.requireNonNullElse(spec.command(), List.of()),
+        Objects.requireNonNullElse(spec.args(), List.of()));
+  }
+
+  /**
+   * Returns this program with the defaults of its image, as the engine merges them. A command that
+   * begins with an option stands for the default command, as in the images of most databases.
+   */
+  public Program withDefaults(Program ofImage) {
+    List<String> start = entrypoint.isEmpty() ? ofImage.entrypoint : entrypoint;
+    boolean isDefault =
+        command.isEmpty()
+            ? entrypoint.isEmpty()
+            : command.getFirst().startsWith("-") && start.equals(ofImage.entrypoint);
+    return new Program(
+        image,
+        ofImage.imageId,
+        start,
+        isDefault ? Stream.concat(ofImage.command.stream(), command.stream()).toList() : command);
+  }
+
+  /** Whether both are the same command, apart from its options, in some version of one image. */
+  public boolean sameAs(Program other) {
+    List<String> words = withoutOptions();
+    return words.equals(other.withoutOptions())
+        && (repository(image).equals(repository(other.image))
+            || (!imageId.isEmpty() && imageId.equals(other.imageId))
+            || (!words.isEmpty() && SERVERS.contains(words.getLast())));
+  }
+
+  private List<String> withoutOptions() {
+    List<String> all = Stream.concat(entrypoint.stream(), command.stream()).toList();
+    List<String> lead = all.stream().takeWhile(word -> !word.startsWith("-")).toList();
+    String last = lead.isEmpty() ? "sh" : lead.getLast().replaceFirst(".*/", "");
+    return INTERPRETER.matcher(last).matches() ? all : lead;
+  }
+
+  /** Returns the name of an image without its tag and digest. */
+  public static String repository(String image) {
+    return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+  }
+}

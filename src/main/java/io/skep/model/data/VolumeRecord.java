@@ -1,0 +1,130 @@
+package io.skep.model.data;
+
+import io.skep.model.DataHost;
+import io.skep.model.Immutable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * One local volume on one host. It is the current copy of those users whose slots have their home
+ * there, and an old copy for the others.
+ *
+ * @param original the name that it had before a move set it aside; empty if it has its own
+ * @param owner the labels of the service that has used it last, by which rights are judged
+ * @param version the index of the last event that has changed this record
+ */
+public record VolumeRecord(
+    String name,
+    DataHost host,
+    String original,
+    Content content,
+    List<VolumeUser> users,
+    Map<String, String> owner,
+    long version) {
+
+  /**
+   * What the node has last found.
+   *
+   * @param id the ID that is stored beside the volume's files; empty until the node reports one
+   * @param movedTo the host that has the files in the state {@link CopyState#MOVED}; else empty
+   * @param formerIds those of earlier volumes of this name on the host, the latest first
+   * @param secondWriters the containers that run the same program on it at once
+   */
+  public record Content(
+      String id,
+      CopyState state,
+      String movedTo,
+      List<String> formerIds,
+      List<String> secondWriters) {
+    private static final int MAX_FORMER_IDS = 4;
+
+    /** Copies the lists. */
+    public Content {
+      formerIds = List.copyOf(formerIds);
+      secondWriters = List.copyOf(secondWriters);
+    }
+
+    /** Returns the content of a volume that its node has not reported yet. */
+    public static Content of(CopyState state) {
+      return new Content("", state, "", List.of(), List.of());
+    }
+
+    /** Returns this content with another ID and state. */
+    public Content with(String nextId, CopyState nextState, String nextMovedTo) {
+      List<String> former =
+          Stream.concat(Stream.of(id), formerIds.stream())
+              .filter(each -> !each.isEmpty() && !each.equals(nextId))
+              .limit(MAX_FORMER_IDS)
+              .toList();
+      return new Content(nextId, nextState, nextMovedTo, former, secondWriters);
+    }
+  }
+
+  /** Copies the collections. */
+  public VolumeRecord {
+    users = List.copyOf(users);
+    owner = Immutable.sortedOrEmpty(owner);
+  }
+
+  /** Returns the record of a volume of which nothing is known yet. */
+  public static VolumeRecord of(String name, DataHost host) {
+    return new VolumeRecord(name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0);
+  }
+
+  public CopyState state() {
+    return content.state();
+  }
+
+  /** Returns the name under which tasks mount it, or have mounted it. */
+  public String mountedName() {
+    return original.isEmpty() ? name : original;
+  }
+
+  /** Returns the names of the services of its users, sorted. */
+  public List<String> services() {
+    return users.stream().map(VolumeUser::service).distinct().sorted().toList();
+  }
+
+  public VolumeRecord with(Content next) {
+    return new VolumeRecord(name, host, original, next, users, owner, version);
+  }
+
+  /** Returns the record with this user in place of the same one, or as a new one. */
+  public VolumeRecord with(VolumeUser user) {
+    List<VolumeUser> all = new ArrayList<>(users);
+    all.replaceAll(each -> each.sameAs(user) ? user : each);
+    if (!all.contains(user)) {
+      all.add(user);
+    }
+    return withUsers(all);
+  }
+
+  public VolumeRecord withUsers(List<VolumeUser> next) {
+    return new VolumeRecord(name, host, original, content, next, owner, version);
+  }
+
+  /** Returns the record with each user changed by a function. */
+  public VolumeRecord mapUsers(UnaryOperator<VolumeUser> change) {
+    return withUsers(users.stream().map(change).toList());
+  }
+
+  public VolumeRecord ownedBy(Map<String, String> labels) {
+    return new VolumeRecord(name, host, original, content, users, labels, version);
+  }
+
+  public VolumeRecord on(DataHost next) {
+    return new VolumeRecord(name, next, original, content, users, owner, version);
+  }
+
+  /** Returns the record of the volume that has got this one's files under another name. */
+  public VolumeRecord setAsideAs(String next) {
+    return new VolumeRecord(next, host, name, Content.of(CopyState.FILLED), users, owner, version);
+  }
+
+  public VolumeRecord at(long index) {
+    return new VolumeRecord(name, host, original, content, users, owner, index);
+  }
+}

@@ -1,0 +1,39 @@
+package io.skep.model.data;
+
+import io.skep.model.ServiceId;
+
+/**
+ * A slot that has run with a local volume.
+ *
+ * @param serviceId that of the last service of this name that is known to have had the volume
+ * @param slot {@link #GLOBAL} for the task of a global service on the volume's node
+ * @param source the name of the volume in the spec, which may be a template
+ */
+public record VolumeUser(String service, ServiceId serviceId, long slot, String source, Loss loss) {
+  public static final long GLOBAL = -1;
+
+  /** How the slot has lost data without anybody accepting it. The stored names never change. */
+  public enum Loss {
+    NONE,
+    /** It has started on another node, without this volume. */
+    LEFT,
+    /** This volume was lost, and the slot's policy let it start with an empty one. */
+    STARTED_EMPTY,
+    /** An earlier volume of this name is back, and hides what the slot has written since. */
+    REVERTED
+  }
+
+  /** Whether both are the same mount of the same slot. */
+  public boolean sameAs(VolumeUser other) {
+    return service.equals(other.service) && slot == other.slot && source.equals(other.source);
+  }
+
+  public VolumeUser with(Loss other) {
+    return new VolumeUser(service, serviceId, slot, source, other);
+  }
+
+  /** Returns the name of the slot, such as {@code db.1}; that of the service without a number. */
+  public String slotName() {
+    return slot > 0 ? service + "." + slot : service;
+  }
+}

@@ -1,0 +1,125 @@
+package io.skep.state;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.Program;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePSet;
+
+/** Turns the records of local volumes into what their nodes are told. */
+public record ExpectedVolumes(LocalData data) {
+  /** Returns the recorded volumes that a task may mount on its node. */
+  public List<ExpectedVolume> of(Task task, NodeId node) {
+    Stream<String> used =
+        data
+            .view()
+            .shared()
+            .localVolumes()
+            .namesByService()
+            .getOrDefault(OneOff.ownerName(task.serviceName()), HashTreePSet.empty())
+            .stream();
+    return Stream.concat(used, LocalVolumes.withHomes(task.spec()).stream())
+        .distinct()
+        .sorted()
+        .flatMap(name -> data.find(node, name).stream())
+        .limit(ExpectedVolume.MAX_PER_NODE)
+        .map(record -> of(record, node))
+        .toList();
+  }
+
+  /** Returns what a node is told of these records of it, and of the volumes that moves claim. */
+  public List<ExpectedVolume> on(NodeId node, List<VolumeRecord> records) {
+    Map<String, ExpectedVolume> all = new TreeMap<>();
+    records.forEach(record -> all.put(record.name(), of(record, node)));
+    data.view().shared().moves().underWay().values().stream()
+        .flatMap(move -> move.value().spec().parts().stream())
+        .flatMap(part -> part.volumes().stream())
+        .filter(name -> isClaimed(node, name))
+        .forEach(name -> all.putIfAbsent(name, of(VolumeRecord.of(name, data.host(node)), node)));
+    return all.values().stream()
+        .sorted(Comparator.comparing(each -> !each.spared()))
+        .limit(ExpectedVolume.MAX_PER_NODE)
+        .toList();
+  }
+
+  private ExpectedVolume of(VolumeRecord record, NodeId node) {
+    List<ServiceSpec> needing = specs(data.needing(record));
+    boolean claimed = isClaimed(node, record.name());
+    boolean never =
+        needing.stream().anyMatch(spec -> data.view().dataPolicy(spec) instanceof DataPolicy.Never);
+    return new ExpectedVolume(
+        record.name(),
+        record.content().id(),
+        record.state(),
+        needing.stream().flatMap(ExpectedVolumes::service).toList(),
+        claimed || record.users().stream().anyMatch(user -> isSpared(record, user)),
+        claimed,
+        // The files of a job are often its output, which somebody collects between its runs.
+        never && needing.stream().noneMatch(ServiceSpec::runsToCompletion),
+        sharing(specs(data.currentUsers(record))));
+  }
+
+  private boolean isClaimed(NodeId node, String volume) {
+    return data.view().shared().moves().claiming(node, volume).isPresent();
+  }
+
+  /**
+   * A prune spares a current copy that the service or its rollback mounts. It spares an old copy
+   * that the service has left unasked, or whose current copy cannot be seen.
+   */
+  private boolean isSpared(VolumeRecord record, VolumeUser user) {
+    Service service = data.service(user.service()).orElse(null);
+    if (service == null || DataPolicy.of(service.spec()) instanceof DataPolicy.Freely) {
+      return false;
+    }
+    if (data.isCurrent(record, user)) {
+      return data.wants(user) || LocalData.mounts(service.previousSpec(), user);
+    }
+    return data.hasOpenLoss(record, user)
+        || (data.wants(user)
+            && data.currentCopy(record, user)
+                .filter(current -> !current.state().isLost())
+                .flatMap(current -> data.view().node(data.node(current.host())))
+                .filter(node -> node.value().isReady())
+                .isEmpty());
+  }
+
+  private ExpectedVolume.Sharing sharing(List<ServiceSpec> users) {
+    if (users.stream().anyMatch(DataPolicy::shares)) {
+      return ExpectedVolume.Sharing.OPEN;
+    }
+    return users.stream()
+            .anyMatch(spec -> DataPolicy.isChosenNever(spec, data.view().defaultDataPolicy()))
+        ? ExpectedVolume.Sharing.STACK
+        : ExpectedVolume.Sharing.TASKS;
+  }
+
+  private List<ServiceSpec> specs(List<VolumeUser> users) {
+    return users.stream()
+        .map(VolumeUser::service)
+        .distinct()
+        .flatMap(name -> data.service(name).stream())
+        .map(Service::spec)
+        .toList();
+  }
+
+  private static Stream<ExpectedVolume.Service> service(ServiceSpec spec) {
+    return Stream.ofNullable(spec.taskTemplate())
+        .flatMap(task -> Stream.ofNullable(task.containerSpec()))
+        .map(
+            container ->
+                new ExpectedVolume.Service(String.valueOf(spec.name()), Program.of(container)));
+  }
+}

@@ -1,0 +1,209 @@
+package io.skep.state;
+
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.DataHost;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.stack.StackSpec;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/** Answers where the data of services are, and who needs a local volume, from the records. */
+public record LocalData(SwarmView view) {
+  /** Stands for the service of a user that is known only from a home. */
+  public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
+
+  /** Returns all records, by name and node. */
+  public List<VolumeRecord> all() {
+    return view.shared().localVolumes().all();
+  }
+
+  /** Returns the records of the current and the old copies of a service. */
+  public List<VolumeRecord> of(String service) {
+    return view.shared().localVolumes().of(service);
+  }
+
+  /** Returns the record of a volume on a node, also if an earlier node of that host has used it. */
+  public Optional<VolumeRecord> find(NodeId node, String name) {
+    PMap<NodeId, VolumeRecord> named = view.shared().localVolumes().named(name);
+    if (named.containsKey(node) || view.node(node).isEmpty()) {
+      return Optional.ofNullable(named.get(node));
+    }
+    DataHost host = host(node);
+    return named.values().stream()
+        .filter(each -> each.host().hostname().equals(host.hostname()))
+        .filter(each -> node(each.host()).equals(node))
+        .max(Comparator.comparingLong(VolumeRecord::version));
+  }
+
+  /** Returns the present node of a host; the recorded one if it has not joined again. */
+  public NodeId node(DataHost host) {
+    return Moves.node(view, new MoveSpec.Host(host.id(), host.hostname(), host.address()))
+        .orElse(host.id());
+  }
+
+  /** Returns a node of the swarm as a record names it. */
+  public DataHost host(NodeId node) {
+    return host(Moves.host(node, view.node(node).orElseThrow().value()));
+  }
+
+  static DataHost host(MoveSpec.Host host) {
+    return new DataHost(host.id(), host.hostname(), host.address());
+  }
+
+  /** Returns the home that a user's slot has for its mount; empty for a global service. */
+  public Optional<SlotData.Home> home(VolumeUser user) {
+    SlotData slot =
+        view.shared().homes().of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
+    return slot.of(List.of(user.source())).stream().findFirst();
+  }
+
+  /** Whether a volume is the copy that counts for one of its users. */
+  public boolean isCurrent(VolumeRecord record, VolumeUser user) {
+    return record.original().isEmpty()
+        && (user.slot() == VolumeUser.GLOBAL
+            || home(user)
+                .filter(
+                    home ->
+                        user.source().equals(AnonymousVolumes.SOURCE)
+                            || home.volume().equals(record.name()))
+                .filter(home -> node(home.host()).equals(node(record.host())))
+                .isPresent());
+  }
+
+  /** Returns the users whose current copy a volume is. Their services may be removed. */
+  public List<VolumeUser> currentUsers(VolumeRecord record) {
+    return record.users().stream().filter(user -> isCurrent(record, user)).toList();
+  }
+
+  /** Returns the current users whose services would miss the volume, at 0 replicas too. */
+  public List<VolumeUser> needing(VolumeRecord record) {
+    return currentUsers(record).stream().filter(this::wants).toList();
+  }
+
+  /** Whether the user's service exists, still has the mount, and does not do without its data. */
+  public boolean wants(VolumeUser user) {
+    return service(user.service())
+        .map(Service::spec)
+        .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely) && mounts(spec, user))
+        .isPresent();
+  }
+
+  static boolean mounts(@Nullable ServiceSpec spec, VolumeUser user) {
+    TaskSpec task = spec == null ? null : spec.taskTemplate();
+    if (spec == null || task == null || spec.isGlobal() != (user.slot() == VolumeUser.GLOBAL)) {
+      return false;
+    }
+    return user.source().equals(AnonymousVolumes.SOURCE)
+        ? AnonymousVolumes.areKept(spec.labels())
+        : LocalVolumes.withHomes(task).contains(user.source());
+  }
+
+  /** Whether a user has lost data of this volume, and nobody has mended or accepted that. */
+  public boolean hasOpenLoss(VolumeRecord record, VolumeUser user) {
+    return switch (user.loss()) {
+      case NONE -> false;
+      case LEFT -> record.state().needsProtection() && wants(user) && !isCurrent(record, user);
+      case STARTED_EMPTY, REVERTED -> wants(user);
+    };
+  }
+
+  /** Returns the current copy of the user of an old copy; empty if its slot has none. */
+  public Optional<VolumeRecord> currentCopy(VolumeRecord old, VolumeUser user) {
+    Optional<NodeId> node =
+        user.slot() == VolumeUser.GLOBAL
+            ? Optional.of(node(old.host()))
+            : home(user).map(home -> node(home.host()));
+    String name =
+        home(user)
+            .map(SlotData.Home::volume)
+            .filter(LocalVolumes::isName)
+            .orElse(old.mountedName());
+    return node.flatMap(id -> find(id, name));
+  }
+
+  /**
+   * Returns the anonymous volumes that are kept under the name of a spec's service and stack, each
+   * with the labels of its owner. One that is known only from a home has a part of its name, and no
+   * labels.
+   */
+  public Map<String, Map<String, String>> inherited(ServiceSpec spec) {
+    String service = String.valueOf(spec.name());
+    List<VolumeRecord> kept =
+        of(service).stream()
+            .filter(
+                record ->
+                    record.users().stream()
+                        .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
+            .toList();
+    Map<String, Map<String, String>> all = new TreeMap<>();
+    kept.stream()
+        .filter(record -> record.name().startsWith(service + "."))
+        .filter(
+            record ->
+                Optional.ofNullable(record.owner().get(StackSpec.NAMESPACE))
+                    .equals(spec.label(StackSpec.NAMESPACE)))
+        .forEach(
+            record ->
+                all.merge(
+                    record.name(),
+                    record.owner(),
+                    (one, other) -> one.equals(other) ? one : common(one, other)));
+    view.shared()
+        .homes()
+        .of(service)
+        .forEach(
+            (slot, data) -> {
+              if (kept.isEmpty()
+                  && data.of(List.of(AnonymousVolumes.SOURCE)).stream()
+                      .anyMatch(home -> !home.isNamed())) {
+                all.put(service + "." + slot + ".*", Map.of());
+              }
+            });
+    return all;
+  }
+
+  private static Map<String, String> common(Map<String, String> one, Map<String, String> other) {
+    Map<String, String> both = new TreeMap<>(one);
+    both.entrySet().retainAll(other.entrySet());
+    return both;
+  }
+
+  /** Returns the policy of a user's service; the default one if that is removed. */
+  public DataPolicy policy(VolumeUser user) {
+    return service(user.service()).map(it -> view.dataPolicy(it.spec())).orElse(DataPolicy.DEFAULT);
+  }
+
+  public Optional<Service> service(String name) {
+    return view.serviceNamed(name).flatMap(view::service).map(Versioned::value);
+  }
+
+  /** Returns the tasks of a user's slot that run or may still run. */
+  public Stream<Task> tasks(VolumeRecord record, VolumeUser user) {
+    return view.serviceNamed(user.service()).stream()
+        .flatMap(id -> view.tasksOf(id).stream().sorted())
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(Task::isRunnable)
+        .filter(
+            task ->
+                user.slot() == VolumeUser.GLOBAL
+                    ? node(record.host()).equals(task.nodeId())
+                    : task.slot() == user.slot());
+  }
+}

@@ -1,0 +1,364 @@
+package io.skep.state;
+
+import io.skep.entity.data.DataEvent;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.DataHost;
+import io.skep.model.Feature;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
+import io.skep.model.TaskId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.data.VolumeUser.Loss;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one event to the records of local volumes. The homes in the view are those after it. */
+final class VolumeRecordFold {
+  /** How many volumes are remembered whose services are all removed. */
+  private static final int MAX_UNUSED = 5_000;
+
+  private final long index;
+  private SwarmView view;
+
+  private VolumeRecordFold(SwarmView view, long index) {
+    this.view = view;
+    this.index = index;
+  }
+
+  /** Returns the view with the records that follow from an event of any entity. */
+  static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+    VolumeRecordFold fold = new VolumeRecordFold(after, logged.index());
+    switch (logged.recorded().event()) {
+      case TaskEvent.TaskStatusChanged(TaskStatus status) when DataHomes.hasStarted(status) ->
+          after
+              .task(new TaskId(logged.id()))
+              .ifPresent(task -> fold.started(before, task.value(), status));
+      case MoveEvent.Step step ->
+          after
+              .shared()
+              .moves()
+              .get(new MoveId(logged.id()))
+              .ifPresent(move -> fold.moved(move.value().spec(), step));
+      case ServiceEvent.ServiceRemoved _ -> fold.bound();
+      case NodeEvent.NodeRemoved _ -> fold.nodeRemoved(new NodeId(logged.id()));
+      case DataEvent event -> fold.apply(event);
+      default -> {}
+    }
+    return fold.view;
+  }
+
+  private LocalData data() {
+    return new LocalData(view);
+  }
+
+  private void change(UnaryOperator<VolumeRecords> change) {
+    view =
+        view.withShared(
+            view.index(),
+            view.shared().withLocalVolumes(change.apply(view.shared().localVolumes())));
+  }
+
+  private void put(VolumeRecord record) {
+    if (!record.equals(view.shared().localVolumes().named(record.name()).get(record.host().id()))) {
+      change(records -> records.with(record.at(index)));
+    }
+  }
+
+  private void remove(VolumeRecord record) {
+    change(records -> records.without(record));
+  }
+
+  /** Returns the record of a volume, or a new one, after taking it from an earlier node's ID. */
+  private VolumeRecord take(DataHost host, String name) {
+    Optional<VolumeRecord> found = data().find(host.id(), name);
+    found.filter(it -> !it.host().id().equals(host.id())).ifPresent(this::remove);
+    return found.orElse(VolumeRecord.of(name, host)).on(host);
+  }
+
+  private void started(SwarmView before, Task task, TaskStatus status) {
+    NodeId node = task.nodeId();
+    ServiceId id = OneOff.owner(task.serviceId());
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    if (node == null || service == null || view.node(node).isEmpty()) {
+      return;
+    }
+    long slot = service.spec().isGlobal() ? VolumeUser.GLOBAL : task.slot();
+    Optional<ContainerStatus> container = Optional.ofNullable(status.containerStatus());
+    List<String> remote = container.map(ContainerStatus::remoteVolumes).orElse(List.of());
+    Map<String, String> sources = new TreeMap<>();
+    for (String source : LocalVolumes.of(task.spec())) {
+      String name = DataHomes.expanded(source, task, node, view.node(node).orElseThrow().value());
+      if (remote.contains(source)) {
+        data().find(node, name).ifPresent(this::remove);
+      } else if (LocalVolumes.isName(name)) {
+        sources.put(name, source);
+      }
+    }
+    container
+        .map(ContainerStatus::keptVolumes)
+        .orElse(List.of())
+        .forEach(name -> sources.put(name, AnonymousVolumes.SOURCE));
+    sources.forEach(
+        (name, source) ->
+            used(
+                before,
+                task,
+                take(data().host(node), name),
+                new VolumeUser(service.name(), id, slot, source, Loss.NONE)));
+  }
+
+  /** Notes the user of a volume, and the copies that its slot has left for this one. */
+  private void used(SwarmView before, Task task, VolumeRecord record, VolumeUser user) {
+    LocalData earlier = new LocalData(before);
+    Loss had =
+        record.users().stream()
+            .filter(user::sameAs)
+            .map(VolumeUser::loss)
+            .findFirst()
+            .orElse(Loss.NONE);
+    boolean isBack = had == Loss.LEFT && data().isCurrent(record, user);
+    VolumeRecord next = record.with(user.with(isBack ? Loss.NONE : had));
+    if (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty()) {
+      // The gate expected nothing here, so what was known of an old copy may be outdated.
+      next = next.with(record.content().with("", CopyState.UNKNOWN, ""));
+    }
+    if (next.state() == CopyState.GIVEN_UP) {
+      next = next.with(next.content().with("", CopyState.UNKNOWN, "")); // The task may write now.
+    }
+    put(user.slot() == VolumeUser.GLOBAL ? next : next.ownedBy(task.serviceLabels()));
+    // An update that sends a slot back to the copy that it had left is an operator's repair.
+    boolean isRepair = isBack && task.isMadeByUpdate();
+    if (!isRepair
+        && view.allows(Feature.VOLUME_RECORDS)
+        && data().wants(user)
+        && !earlier
+            .home(user)
+            .map(SlotData.Home::node)
+            .equals(data().home(user).map(SlotData.Home::node))) {
+      for (VolumeRecord old : data().of(user.service())) {
+        if (earlier.isCurrent(old, user) && !data().isCurrent(old, user)) {
+          put(old.mapUsers(each -> each.sameAs(user) ? each.with(Loss.LEFT) : each));
+        }
+      }
+    }
+  }
+
+  private void moved(MoveSpec move, MoveEvent.Step step) {
+    switch (step) {
+      case MoveEvent.DataMoved moved -> {
+        DataHost to = LocalData.host(moved.to());
+        for (String name : moved.volumes()) {
+          setAside(to, name, moved.replaced().get(name));
+          data().find(moved.from().id(), name).ifPresent(old -> arrived(old, to));
+        }
+      }
+      case MoveEvent.OldCopyKept kept ->
+          move.parts().get(kept.part()).volumes().stream()
+              .flatMap(name -> data().find(move.from().id(), name).stream())
+              // A later move may have brought the data back, and the node then leaves them alone.
+              .filter(
+                  old ->
+                      data().currentUsers(old).stream()
+                          .allMatch(it -> it.slot() == VolumeUser.GLOBAL))
+              .toList()
+              .forEach(old -> setAside(old.host(), old.name(), kept.names().get(old.name())));
+      case MoveEvent.CopyDiscarded discarded ->
+          discarded
+              .kept()
+              .forEach(
+                  (name, copy) ->
+                      data()
+                          .find(move.from().id(), name)
+                          .ifPresent(
+                              source ->
+                                  put(
+                                      withoutLoss(source)
+                                          .on(
+                                              LocalData.host(
+                                                  move.parts().get(discarded.part()).to()))
+                                          .setAsideAs(copy))));
+      default -> {}
+    }
+  }
+
+  /** The copy on the new node gets an ID of its own there. */
+  private void arrived(VolumeRecord old, DataHost to) {
+    VolumeRecord copy = old.on(to).with(VolumeRecord.Content.of(old.state()));
+    put(
+        copy.withUsers(
+            data().currentUsers(copy).stream()
+                .filter(it -> it.slot() != VolumeUser.GLOBAL)
+                .toList()));
+    put(withoutLoss(old));
+  }
+
+  private static VolumeRecord withoutLoss(VolumeRecord record) {
+    return record.mapUsers(user -> user.with(Loss.NONE));
+  }
+
+  /** Gives a record another name, or drops it if its node had no files to keep. */
+  private void setAside(DataHost host, String name, @Nullable String copy) {
+    data()
+        .find(host.id(), name)
+        .ifPresent(
+            record -> {
+              remove(record);
+              Optional.ofNullable(copy).map(record::setAsideAs).ifPresent(this::put);
+            });
+  }
+
+  private void apply(DataEvent event) {
+    switch (event) {
+      case DataEvent.OfVolume ofVolume ->
+          data()
+              .find(ofVolume.target().host().id(), ofVolume.target().volume())
+              .filter(record -> record.version() == ofVolume.target().version())
+              .ifPresent(record -> apply(ofVolume, take(ofVolume.target().host(), record.name())));
+      case DataEvent.SlotReleased(String service, long slot) -> {
+        homes(homes -> homes.without(service, slot, _ -> true));
+        accept(service, user -> user.slot() == slot);
+      }
+      case DataEvent.SlotsReturned returned -> returned(returned);
+      case DataEvent.LossAccepted(String service) -> accept(service, _ -> true);
+    }
+  }
+
+  private void apply(DataEvent.OfVolume event, VolumeRecord record) {
+    VolumeRecord.Content was = record.content();
+    switch (event) {
+      case DataEvent.VolumeSeen seen -> {
+        boolean isFormer = seen.state() == CopyState.FILLED && was.formerIds().contains(seen.id());
+        // The lost volume is back: that mends the loss unless files were written in between.
+        Optional<Loss> loss =
+            Optional.of(was.state().needsProtection() ? Loss.REVERTED : Loss.NONE)
+                .filter(_ -> isFormer);
+        put(
+            record
+                .with(was.with(seen.id(), seen.state(), ""))
+                .mapUsers(
+                    user ->
+                        data().isCurrent(record, user)
+                            ? rebound(user.with(loss.orElse(user.loss())))
+                            : user));
+      }
+      case DataEvent.VolumeLost lost ->
+          put(record.with(was.with(was.id(), lost.state(), lost.movedTo())));
+      case DataEvent.VolumeGivenUp(var _, boolean asked) ->
+          put(
+              record
+                  .with(was.with("", CopyState.GIVEN_UP, ""))
+                  .mapUsers(
+                      user ->
+                          data().isCurrent(record, user)
+                              ? user.with(asked ? Loss.NONE : Loss.STARTED_EMPTY)
+                              : user));
+      case DataEvent.SecondWritersSeen seen ->
+          put(
+              record.with(
+                  new VolumeRecord.Content(
+                      was.id(), was.state(), was.movedTo(), was.formerIds(), seen.containers())));
+      case DataEvent.VolumeDropped _ -> forget(record);
+    }
+  }
+
+  private VolumeUser rebound(VolumeUser user) {
+    ServiceId id = view.serviceNamed(user.service()).orElse(user.serviceId());
+    return new VolumeUser(user.service(), id, user.slot(), user.source(), user.loss());
+  }
+
+  /** A slot loses the home of a mount together with the last volume that it has there. */
+  private void forget(VolumeRecord record) {
+    List<VolumeUser> users = data().currentUsers(record);
+    remove(record);
+    for (VolumeUser user : users) {
+      if (data().of(user.service()).stream()
+          .noneMatch(other -> data().currentUsers(other).stream().anyMatch(user::sameAs))) {
+        homes(homes -> homes.without(user.service(), user.slot(), user.source()::equals));
+      }
+    }
+  }
+
+  private void returned(DataEvent.SlotsReturned event) {
+    event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
+    for (DataEvent.Returned each : event.volumes()) {
+      VolumeUser user = each.user();
+      Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
+      copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
+      VolumeRecord record = take(event.host(), each.volume());
+      put(
+          record
+              .with(VolumeRecord.Content.of(CopyState.FILLED))
+              .with(user)
+              .ownedBy(copy.orElse(record).owner()));
+      homes(homes -> homes.returned(user, each.volume(), event.host(), index));
+      accept(user.service(), other -> other.slot() == user.slot());
+    }
+  }
+
+  private void accept(String service, Predicate<VolumeUser> which) {
+    for (VolumeRecord record : data().of(service)) {
+      put(
+          record.mapUsers(
+              user ->
+                  user.service().equals(service) && which.test(user)
+                      ? user.with(Loss.NONE)
+                      : user));
+    }
+  }
+
+  private void homes(UnaryOperator<DataHomes> change) {
+    view =
+        view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
+  }
+
+  /** The volumes of global services go with their node, unless a service waits for ever. */
+  private void nodeRemoved(NodeId node) {
+    data().all().stream()
+        .filter(
+            record -> record.host().id().equals(node) && data().node(record.host()).equals(node))
+        .filter(
+            record ->
+                record.users().stream()
+                    .allMatch(
+                        user ->
+                            user.slot() == VolumeUser.GLOBAL
+                                && !(data().policy(user) instanceof DataPolicy.Never)))
+        .forEach(this::remove);
+  }
+
+  private void bound() {
+    if (view.shared().localVolumes().byName().values().stream().mapToLong(Map::size).sum()
+        > MAX_UNUSED) {
+      data().all().stream()
+          .filter(
+              record ->
+                  record.services().stream().allMatch(name -> view.serviceNamed(name).isEmpty()))
+          .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())
+          .skip(MAX_UNUSED)
+          .toList()
+          .forEach(this::remove);
+    }
+  }
+}

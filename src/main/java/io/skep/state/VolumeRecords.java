@@ -1,0 +1,106 @@
+package io.skep.state;
+
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.spec.LocalVolumes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
+
+/**
+ * The records of all local volumes that services have used. {@link DataHomes} says which of them is
+ * the current copy of a slot, and {@link LocalData} joins the two.
+ *
+ * @param byName the records by the volume's name and its node
+ * @param namesByService the names of the volumes that each service has used on some node
+ */
+public record VolumeRecords(
+    PMap<String, PMap<NodeId, VolumeRecord>> byName, PMap<String, PSet<String>> namesByService) {
+  static final VolumeRecords NONE = new VolumeRecords(HashTreePMap.empty(), HashTreePMap.empty());
+
+  private static final Comparator<VolumeRecord> ORDER =
+      Comparator.comparing(VolumeRecord::name).thenComparing(each -> each.host().id());
+
+  /** Returns all records, by name and node. */
+  public List<VolumeRecord> all() {
+    return byName.values().stream()
+        .flatMap(nodes -> nodes.values().stream())
+        .sorted(ORDER)
+        .toList();
+  }
+
+  /** Returns the records that have a slot of this service among their users, by name and node. */
+  public List<VolumeRecord> of(String service) {
+    return namesByService.getOrDefault(service, HashTreePSet.empty()).stream()
+        .flatMap(name -> named(name).values().stream())
+        .filter(record -> record.users().stream().anyMatch(user -> user.service().equals(service)))
+        .sorted(ORDER)
+        .toList();
+  }
+
+  PMap<NodeId, VolumeRecord> named(String name) {
+    return byName.getOrDefault(name, HashTreePMap.<NodeId, VolumeRecord>empty());
+  }
+
+  VolumeRecords with(VolumeRecord record) {
+    PMap<String, PSet<String>> names = namesByService;
+    for (String service : record.services()) {
+      names =
+          names.plus(
+              service, names.getOrDefault(service, HashTreePSet.empty()).plus(record.name()));
+    }
+    return new VolumeRecords(
+        byName.plus(record.name(), named(record.name()).plus(record.host().id(), record)), names);
+  }
+
+  VolumeRecords without(VolumeRecord record) {
+    PMap<NodeId, VolumeRecord> others = named(record.name()).minus(record.host().id());
+    PMap<String, PSet<String>> names = namesByService;
+    for (String service : record.services()) {
+      if (others.values().stream().noneMatch(other -> other.services().contains(service))) {
+        PSet<String> left = names.getOrDefault(service, HashTreePSet.empty()).minus(record.name());
+        names = left.isEmpty() ? names.minus(service) : names.plus(service, left);
+      }
+    }
+    return new VolumeRecords(
+        others.isEmpty() ? byName.minus(record.name()) : byName.plus(record.name(), others), names);
+  }
+
+  /**
+   * Adds a record for each named volume that has a home and no record. A state that an earlier
+   * release has stored in place of its events has only the homes.
+   */
+  VolumeRecords completedFrom(DataHomes homes) {
+    VolumeRecords all = this;
+    for (String service : new TreeSet<>(homes.services().keySet())) {
+      for (Map.Entry<Long, SlotData> slot : new TreeMap<>(homes.of(service)).entrySet()) {
+        for (SlotData.Home home : slot.getValue().homes()) {
+          VolumeRecord record =
+              all.named(home.volume())
+                  .getOrDefault(home.node(), VolumeRecord.of(home.volume(), home.host()));
+          VolumeUser user =
+              new VolumeUser(
+                  service,
+                  LocalData.UNKNOWN_SERVICE,
+                  slot.getKey(),
+                  home.source(),
+                  VolumeUser.Loss.NONE);
+          if (!home.isNamed()
+              && LocalVolumes.isName(home.volume())
+              && record.users().stream().noneMatch(user::sameAs)) {
+            all = all.with(record.with(user));
+          }
+        }
+      }
+    }
+    return all;
+  }
+}
