@@ -2,6 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.data.NodeData;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.move.VolumeMoves;
@@ -176,7 +177,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
                   memory,
                   sockets,
                   volumes,
-                  moves == null ? null : moves.movedAway(),
+                  moves == null ? new NodeData(engine, folder) : moves.data(),
                   settings);
           ActorRef<EngineMonitor.Command> monitor =
               context.spawn(

@@ -52,6 +52,7 @@ record LeaderQuestions(
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case AgentQuestion.ReadLoad _ -> calls.free(host::load);
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
+          case AgentQuestion.CheckVolumes asked -> steps.check(asked);
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case AgentQuestion.ChangeContainer order -> steps.change(order);
           case AgentQuestion.Transfer order -> transfers.answer(order);

@@ -5,13 +5,14 @@ import io.skep.agent.TaskMessage.Done;
 import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
 import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.data.NodeData;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
-import io.skep.agent.move.MovedAway;
 import io.skep.agent.session.Backoff;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.Inventory;
@@ -35,7 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,8 @@ final class TaskSteps {
   private final FailedOutputs outputs;
   private final EarlierContainers earlier;
   private final ProjectContainers projects;
-  private final @Nullable MovedAway moved;
+  private final NodeData data;
+  private final TaskGate gate;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -75,7 +76,7 @@ final class TaskSteps {
       MemoryFolder memory,
       TaskSockets sockets,
       NodeVolumes volumes,
-      @Nullable MovedAway moved,
+      NodeData data,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
@@ -93,7 +94,8 @@ final class TaskSteps {
     var _ = calls.free(daemons::holdLock);
     this.earlier = new EarlierContainers(node, engine, calls, settings.call(), daemons::isLive);
     this.projects = new ProjectContainers(engine);
-    this.moved = moved;
+    this.data = data;
+    this.gate = new TaskGate(engine, data.gate(), data.files());
     this.calls = calls;
     this.store = store;
     this.settings = settings;
@@ -132,8 +134,14 @@ final class TaskSteps {
         settings.call(),
         () -> {
           Inventory found = engine.inventory(query, node);
-          return new AgentAnswer.Found(moved == null ? found : moved.without(found));
+          return new AgentAnswer.Found(data.files().movedAway().without(found));
         });
+  }
+
+  /** Answers what the host has of its recorded volumes. */
+  CompletableFuture<AgentAnswer> check(AgentQuestion.CheckVolumes asked) {
+    return calls.run(
+        settings.call(), () -> new AgentAnswer.VolumesFound(data.check(asked.volumes())));
   }
 
   /** Stops or starts a container of a Compose project. Its grace period is not known here. */
@@ -271,11 +279,11 @@ final class TaskSteps {
           if (dismissed.getAsBoolean()) {
             return new Done(StepResult.NOTHING);
           }
-          Optional<String> obstacle =
-              new SharedContainers(engine)
-                  .obstacle(task)
-                  .or(() -> MissingData.obstacle(engine, moved, task));
-          return obstacle.isPresent() ? new Blocked(obstacle.get()) : new Done(work.create(task));
+          return new SharedContainers(engine)
+              .obstacle(task)
+              .<TaskMessage>map(Blocked::new)
+              .or(() -> gate.beforeCreate(task).map(why -> held(task, "preparing", why)))
+              .orElseGet(() -> new Done(work.create(task)));
         });
   }
 
@@ -293,11 +301,21 @@ final class TaskSteps {
           }
           return obstacle.isPresent()
               ? new Blocked(obstacle.get())
-              : new Done(work.start(task, created));
+              : gate.start(
+                  task,
+                  () -> new Done(work.start(task, created)),
+                  why -> held(task, "starting", why));
         };
     return ContainerRequest.ingressPorts(task).isEmpty()
         ? calls.run(settings.call(), step)
         : calls.runLong(settings.call(), step); // It may wait for its ports.
+  }
+
+  /** The command of {@code skep run} is rejected at the gate, as a person is waiting for it. */
+  private TaskMessage held(AssignedTask task, String step, String why) {
+    return OneOff.is(task.serviceId())
+        ? new Done(StepResult.of(statuses().rejected(step, "refused instead of " + why)))
+        : new Blocked(why);
   }
 
   CompletableFuture<TaskMessage> look(AssignedTask task) {

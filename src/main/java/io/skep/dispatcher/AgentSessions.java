@@ -6,7 +6,6 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
-import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
@@ -180,8 +179,8 @@ final class AgentSessions {
         }
       } else if (event.recorded().event() instanceof NetworkEvent.NetworkRemoved) {
         withoutNetwork(after, event.id(), deltas);
-      } else if (event.kind() == EntityKind.SERVICE) {
-        AssignedDependencies.outdated(before, after, new ServiceId(event.id()))
+      } else if (event.kind() == EntityKind.SERVICE || event.kind() == EntityKind.DATA) {
+        AssignedDependencies.outdated(before, after, event)
             .forEach(task -> sendAgain(after, task, deltas));
       }
     }

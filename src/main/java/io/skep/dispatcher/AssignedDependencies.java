@@ -1,7 +1,9 @@
 package io.skep.dispatcher;
 
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.ConfigId;
 import io.skep.model.Decrypter;
@@ -13,9 +15,13 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.LogDriver;
@@ -24,12 +30,17 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Platform;
 import io.skep.protocol.Payload;
 import io.skep.protocol.TaskDependencies;
+import io.skep.state.ExpectedVolumes;
+import io.skep.state.LocalData;
+import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +60,9 @@ final class AssignedDependencies {
     NodeDescription said = node == null ? null : node.description();
     Platform platform = said == null ? null : said.platform();
     ServiceId owner = OneOff.owner(task.serviceId());
-    List<SlotData.Home> homes = node == null ? List.of() : homes(view, task, id, node);
+    boolean hasRecords = view.allows(Feature.VOLUME_RECORDS);
+    List<SlotData.Home> homes =
+        node == null || hasRecords ? List.of() : homes(view, task, id, node);
     return new TaskDependencies(
         text(said == null ? null : said.hostname()),
         text(platform == null ? null : platform.os()),
@@ -70,7 +83,12 @@ final class AssignedDependencies {
             .filter(home -> !home.isNamed() && !home.node().equals(id))
             .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
             .map(SlotData.Home::source)
-            .toList());
+            .toList(),
+        hasRecords && isToStart(task)
+            ? Optional.of(new ExpectedVolumes(new LocalData(view)).of(task, id))
+                .filter(it -> !it.isEmpty())
+                .orElse(null)
+            : null);
   }
 
   /** Returns the homes of the data that the task is meant to find on its node. */
@@ -85,20 +103,47 @@ final class AssignedDependencies {
         .toList();
   }
 
-  /** Returns the tasks of a service whose dependencies another {@link DataPolicy} has changed. */
-  static List<TaskId> outdated(SwarmView before, SwarmView after, ServiceId service) {
-    return after.tasksOf(service).isEmpty()
-            || dataPolicy(before, service).equals(dataPolicy(after, service))
-        ? List.of()
-        : after.tasksOf(service).stream()
-            .filter(id -> after.task(id).filter(it -> needsPayloads(it.value())).isPresent())
-            .sorted()
-            .toList();
+  /** Returns the tasks that have not started, and that an event may have let through their gate. */
+  static List<TaskId> outdated(SwarmView before, SwarmView after, LoggedEvent event) {
+    Stream<VolumeRecord> records =
+        switch (event.recorded().event()) {
+          case DataEvent data ->
+              data.services().stream().flatMap(name -> new LocalData(before).of(name).stream());
+          case ServiceEvent _ ->
+              after
+                  .service(new ServiceId(event.id()))
+                  .or(() -> before.service(new ServiceId(event.id())))
+                  .stream()
+                  .flatMap(service -> new LocalData(after).of(service.value().name()).stream());
+          default -> Stream.empty();
+        };
+    return records
+        .map(record -> new LocalData(after).node(record.host()))
+        .distinct()
+        .flatMap(node -> after.tasksOn(node).stream())
+        .filter(
+            id ->
+                after
+                    .task(id)
+                    .map(Versioned::value)
+                    .filter(task -> isToStart(task) && isGated(task))
+                    .isPresent())
+        .sorted()
+        .toList();
+  }
+
+  private static boolean isToStart(Task task) {
+    return task.isWanted() && TaskState.RUNNING.isAfter(task.state());
+  }
+
+  private static boolean isGated(Task task) {
+    return LocalVolumes.withHomes(task.spec()).size() > 1
+        || AnonymousVolumes.areKept(task.serviceLabels());
   }
 
   private static DataPolicy dataPolicy(SwarmView view, ServiceId id) {
     return view.service(id)
-        .map(service -> DataPolicy.of(service.value().spec()))
+        .map(service -> view.dataPolicy(service.value().spec()))
         .orElse(DataPolicy.DEFAULT);
   }
 

@@ -153,6 +153,10 @@ public final class Duties {
     all.add(Duty.of("moves", _ -> OwnThreads.of(failed -> DataMoves.lead(term, images, failed))));
     all.add(
         Duty.of("image-sender", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
+    all.add(
+        Duty.of(
+            "local-volumes",
+            _ -> OwnThreads.of(failed -> VolumeWatch.lead(term, manager.questions(), failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {
       all.add(discovery(term, manager));

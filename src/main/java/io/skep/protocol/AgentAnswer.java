@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.Immutable;
+import io.skep.model.data.VolumeFinding;
 import io.skep.model.image.FoundImage;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.VolumeSurvey;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.ContainerChanged.class, name = "container"),
   @JsonSubTypes.Type(value = AgentAnswer.Surveyed.class, name = "volume-survey"),
   @JsonSubTypes.Type(value = AgentAnswer.VolumesChanged.class, name = "volumes-changed"),
+  @JsonSubTypes.Type(value = AgentAnswer.VolumesFound.class, name = "volumes-found"),
   @JsonSubTypes.Type(value = AgentAnswer.Transferred.class, name = "transferred"),
 })
 public sealed interface AgentAnswer
@@ -52,6 +54,7 @@ public sealed interface AgentAnswer
         AgentAnswer.ContainerChanged,
         AgentAnswer.Surveyed,
         AgentAnswer.VolumesChanged,
+        AgentAnswer.VolumesFound,
         AgentAnswer.Transferred,
         HostLoad,
         HostReport,
@@ -75,6 +78,14 @@ public sealed interface AgentAnswer
    * @param error empty if it has succeeded
    */
   record ContainerChanged(String error) implements AgentAnswer {}
+
+  /** What the node has of its recorded volumes, but for those that a move has claimed. */
+  record VolumesFound(List<VolumeFinding> findings) implements AgentAnswer {
+    /** Copies the list. */
+    public VolumesFound {
+      findings = List.copyOf(findings);
+    }
+  }
 
   /** What the node has of the local volumes that were asked for. */
   record Surveyed(VolumeSurvey survey) implements AgentAnswer {}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.data.ExpectedVolume;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.AdoptVolumes.class, name = "adopt-volumes"),
   @JsonSubTypes.Type(value = AgentQuestion.SetVolumesAside.class, name = "set-volumes-aside"),
   @JsonSubTypes.Type(value = AgentQuestion.DiscardVolumes.class, name = "discard-volumes"),
+  @JsonSubTypes.Type(value = AgentQuestion.CheckVolumes.class, name = "check-volumes"),
+  @JsonSubTypes.Type(value = AgentQuestion.RemoveCopy.class, name = "remove-copy"),
+  @JsonSubTypes.Type(value = AgentQuestion.RestoreCopy.class, name = "restore-copy"),
   @JsonSubTypes.Type(value = AgentQuestion.Transfer.class, name = "transfer"),
   @JsonSubTypes.Type(value = AgentQuestion.CancelTransfer.class, name = "cancel-transfer"),
 })
@@ -107,8 +111,38 @@ public sealed interface AgentQuestion {
    * passes of it.
    *
    * @param version the index of the event behind the order
+   * @param keep the volumes that the old node was not seen to have, whose staged copies are kept
    */
-  record DiscardVolumes(String move, long version) implements AboutMove {}
+  record DiscardVolumes(
+      String move, long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> keep)
+      implements AboutMove {
+    /** Takes an absent list as empty. */
+    public DiscardVolumes {
+      keep = keep == null ? List.of() : List.copyOf(keep);
+    }
+  }
+
+  /** Remove an old copy, with the ended tasks that hold it. Only asked in a swarm of format 5. */
+  record RemoveCopy(String volume) implements AboutMove {}
+
+  /**
+   * Give an old copy the name of its volume again, and set aside what has that name now. Only asked
+   * in a swarm of format 5.
+   *
+   * @param token letters and digits for the name of what is set aside
+   */
+  record RestoreCopy(String copy, String volume, String token) implements AboutMove {}
+
+  /**
+   * These are all recorded volumes of the node; what does it have of them? Nodes before format 5
+   * are not asked.
+   */
+  record CheckVolumes(List<ExpectedVolume> volumes) implements AgentQuestion {
+    /** Copies the list. */
+    public CheckVolumes {
+      volumes = List.copyOf(volumes);
+    }
+  }
 
   /**
    * Take part in a transfer, or go on with it, and say how far it is. Only asked in a swarm of

@@ -1,6 +1,8 @@
 package io.skep.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.Immutable;
+import io.skep.model.data.ExpectedVolume;
 import io.skep.model.spec.NodeNetwork;
 import io.skep.model.volume.TaskVolume;
 import java.util.List;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *     this host
  * @param required those of them that an earlier node has written, and that the task must find. That
  *     node may have been on another host with the same name and address.
+ * @param localVolumes until it runs: the records of the volumes that it may mount on this node;
+ *     null if there are none. A swarm below format 5 sets {@code homes} and {@code required}
+ *     instead.
  */
 public record TaskDependencies(
     String hostname,
@@ -41,7 +46,8 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ExpectedVolume> localVolumes) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -55,6 +61,7 @@ public record TaskDependencies(
     volumes = orEmpty(volumes);
     homes = orEmpty(homes);
     required = orEmpty(required);
+    localVolumes = Immutable.list(localVolumes);
   }
 
   /** Those of a task without devices and cluster volumes. */
@@ -79,7 +86,8 @@ public record TaskDependencies(
         null,
         false,
         List.of(),
-        List.of());
+        List.of(),
+        null);
   }
 
   /** Replaces a list that older managers do not send. */
@@ -107,6 +115,7 @@ public record TaskDependencies(
         supply,
         options,
         homes,
-        required);
+        required,
+        localVolumes);
   }
 }

@@ -114,7 +114,7 @@ final class FrameCodecTest {
                     ""))),
         new Frame.Ask(9, new AgentQuestion.AdoptVolumes("m1", 7, List.of("db"))),
         new Frame.Ask(9, new AgentQuestion.SetVolumesAside("m1", 7, List.of("db"), "n2")),
-        new Frame.Ask(9, new AgentQuestion.DiscardVolumes("m1", 7)),
+        new Frame.Ask(9, new AgentQuestion.DiscardVolumes("m1", 7, List.of())),
         new Frame.Answer(9, new AgentAnswer.VolumesChanged("", Map.of("db", "db.moved-m1"))),
         new Frame.Ask(9, new AgentQuestion.ReadInventory(InventoryQuery.ofVolumes(List.of("db")))),
         new Frame.Answer(

@@ -215,7 +215,7 @@ final class SimulatedDisks {
                     });
             yield true;
           }
-          case AgentQuestion.DiscardVolumes(String move, long version) -> {
+          case AgentQuestion.DiscardVolumes(String move, long version, var _) -> {
             staging(node, move, version).ifPresent(staging -> discard(node.id(), staging));
             yield true;
           }

@@ -96,8 +96,15 @@ final class SimulatedMoves {
                 next -> next.equals(MoveSteps.finish(new MoveEvent.OldCopyKept(moved, Map.of()))));
       }
       case MoveStep.Discard(NodeId node) -> {
-        AgentQuestion order = new AgentQuestion.DiscardVolumes(steps.name(), version);
-        return order(steps, node, order, new MoveEvent.CopyDiscarded(part));
+        AgentQuestion order =
+            new AgentQuestion.DiscardVolumes(
+                steps.name(),
+                version,
+                steps.unseen(
+                    reach(steps.move().spec().from().id())
+                        .map(it -> disks.survey(it, volumes))
+                        .orElse(null)));
+        return order(steps, node, order, new MoveEvent.CopyDiscarded(part, Map.of()));
       }
     }
     return Optional.empty();

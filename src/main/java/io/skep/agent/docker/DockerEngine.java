@@ -118,6 +118,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public boolean hasVolumes() {
+    return true;
+  }
+
+  @Override
   public VolumeStore volumes() {
     return volumes;
   }

@@ -2,9 +2,14 @@ package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.ContainerConfigs;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.engine.VolumeStore;
+import io.skep.entity.volume.Volume;
+import io.skep.model.data.Program;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.VolumeSurvey;
 import java.net.URI;
 import java.nio.file.Path;
@@ -76,8 +81,16 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
 
   @Override
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
-    String folder = api.get("/info", QueryString.NONE).path("DockerRootDir").asText() + "/volumes/";
     JsonNode containers = api.get("/containers/json", QueryString.of("all", 1));
+    // The engine runs programs to answer /info, so it is asked only if a bind mount may match.
+    boolean mayBind =
+        containers
+            .valueStream()
+            .flatMap(it -> it.path("Mounts").valueStream())
+            .anyMatch(it -> !it.has("Name") && it.path("Source").asText().contains("/volumes/"));
+    String folder =
+        (mayBind ? api.get("/info", QueryString.NONE).path("DockerRootDir").asText() : "-")
+            + "/volumes/";
     Map<String, List<VolumeSurvey.User>> users = new TreeMap<>();
     for (String name : names) {
       List<VolumeSurvey.User> found = new ArrayList<>();
@@ -102,5 +115,24 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   private static boolean is(JsonNode mount, String name, String folder) {
     return mount.path("Name").asText().equals(name)
         || (mount.path("Source").asText() + "/").startsWith(folder + name + "/");
+  }
+
+  @Override
+  public Optional<VolumeWriter> writer(String container) {
+    return api.find("/containers/" + container + "/json")
+        .map(it -> ContainerConfigs.writer(container, it.path("Config")));
+  }
+
+  @Override
+  public Program withDefaults(Program program) {
+    String image = PinnedImage.of(program.image()).map(PinnedImage::id).orElse(program.image());
+    return Optional.of(image)
+        .filter(name -> name.matches("\\w[\\w./:@-]*"))
+        .flatMap(name -> api.find("/images/" + name + "/json"))
+        .map(
+            it ->
+                program.withDefaults(
+                    ContainerConfigs.program(it.path("Config"), it.path("Id").asText())))
+        .orElse(program);
   }
 }

@@ -119,7 +119,12 @@ public interface Engine {
     return Optional.empty();
   }
 
-  /** Its volumes, for moving them. */
+  /** Whether it has {@link #volumes}. */
+  default boolean hasVolumes() {
+    return false;
+  }
+
+  /** Its volumes, for checking and moving them. */
   default VolumeStore volumes() {
     throw EngineException.refused("its engine keeps no volumes on a disk");
   }

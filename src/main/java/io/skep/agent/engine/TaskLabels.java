@@ -76,7 +76,7 @@ public final class TaskLabels {
   private TaskLabels() {}
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */
-  static Map<String, String> of(AssignedTask task, ContainerSpec spec) {
+  public static Map<String, String> of(AssignedTask task, ContainerSpec spec) {
     Map<String, String> labels = new TreeMap<>();
     Map<String, String> own = spec.labels();
     if (own != null) {

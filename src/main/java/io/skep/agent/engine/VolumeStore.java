@@ -1,5 +1,7 @@
 package io.skep.agent.engine;
 
+import io.skep.model.data.Program;
+import io.skep.model.data.VolumeWriter;
 import io.skep.model.inventory.VolumeSurvey;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,9 +25,17 @@ public interface VolumeStore {
   /** Creates a local volume; does nothing if one has that name. */
   void create(String name, Map<String, String> options, Map<String, String> labels);
 
-  /** Removes an empty volume, unless a container refers to it or the engine refuses. */
+  /** Removes a volume, unless a container refers to it or the engine refuses. */
   void removeIfUnused(String name);
 
   /** Returns the containers that mount each of these volumes, running or not. */
   Map<String, List<VolumeSurvey.User>> users(List<String> names);
+
+  /** Returns the labels and the program of a container, by its name; empty if it is gone. */
+  Optional<VolumeWriter> writer(String container);
+
+  /** Returns a program with the defaults of its image; unchanged if the engine lacks that. */
+  default Program withDefaults(Program program) {
+    return program;
+  }
 }

@@ -16,6 +16,8 @@ import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.memory.Call.Operation;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.NodeDescription;
 import java.nio.file.Path;
@@ -42,7 +44,7 @@ public final class InMemoryEngine implements Engine {
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
   private final Map<String, String> stuck = new HashMap<>();
-  private @Nullable MemoryVolumes volumes;
+  private @Nullable VolumeStore volumes;
   private boolean away;
   private long made;
 
@@ -58,19 +60,38 @@ public final class InMemoryEngine implements Engine {
   }
 
   /** Gives it volumes that can move, with their files in this folder. */
-  public synchronized InMemoryEngine withVolumes(Path folder) {
-    volumes =
-        new MemoryVolumes(
-            folder,
-            name ->
-                call(
-                    Operation.LIST,
-                    name,
-                    () ->
-                        containers.values().stream()
-                            .flatMap(it -> it.user(name).stream())
-                            .toList()));
+  public InMemoryEngine withVolumes(Path folder) {
+    return withVolumes(new MemoryVolumes(folder, this));
+  }
+
+  /** Gives it a store of volumes, in which its containers create those that they mount. */
+  public synchronized InMemoryEngine withVolumes(VolumeStore store) {
+    volumes = store;
     return this;
+  }
+
+  /** Returns the containers that mount a volume, running or not. */
+  public List<VolumeSurvey.User> users(String volume) {
+    return call(
+        Operation.LIST,
+        volume,
+        () -> containers.values().stream().flatMap(it -> it.user(volume).stream()).toList());
+  }
+
+  /** Returns the labels and the program of the container with this name. */
+  public synchronized Optional<VolumeWriter> writer(String container) {
+    return Optional.ofNullable(containers.get(container))
+        .map(
+            it ->
+                new VolumeWriter(
+                    container,
+                    it.request.labels(),
+                    io.skep.model.data.Program.of(it.request.spec())));
+  }
+
+  @Override
+  public synchronized boolean hasVolumes() {
+    return volumes != null;
   }
 
   @Override
@@ -191,6 +212,13 @@ public final class InMemoryEngine implements Engine {
     MemoryContainer fresh = new MemoryContainer("c" + made, request, program);
     containers.put(request.name(), fresh);
     networks.make(request.made());
+    Optional.ofNullable(volumes)
+        .ifPresent(
+            store ->
+                fresh
+                    .summary()
+                    .writableVolumes()
+                    .forEach(name -> store.create(name, Map.of(), Map.of())));
     return fresh.id;
   }
 

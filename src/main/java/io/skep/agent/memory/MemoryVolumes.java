@@ -2,7 +2,9 @@ package io.skep.agent.memory;
 
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.VolumeStore;
+import io.skep.entity.volume.Volume;
 import io.skep.files.Directories;
+import io.skep.model.data.VolumeWriter;
 import io.skep.model.inventory.VolumeSurvey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,20 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
-/**
- * The volumes of an in-memory engine, whose files are in a folder. Only {@link #create} makes one;
- * a container does not.
- */
+/** The volumes of an in-memory engine, whose files are in a folder. */
 final class MemoryVolumes implements VolumeStore {
   private final Path folder;
-  private final Function<String, List<VolumeSurvey.User>> users;
+  private final InMemoryEngine engine;
   private final Map<String, Volume> volumes = new HashMap<>();
 
-  MemoryVolumes(Path folder, Function<String, List<VolumeSurvey.User>> users) {
+  MemoryVolumes(Path folder, InMemoryEngine engine) {
     this.folder = folder;
-    this.users = users;
+    this.engine = engine;
   }
 
   @Override
@@ -50,9 +48,15 @@ final class MemoryVolumes implements VolumeStore {
   }
 
   @Override
-  public synchronized void removeIfUnused(String name) {
+  public void removeIfUnused(String name) {
+    if (engine.users(name).isEmpty()) {
+      remove(name);
+    }
+  }
+
+  private synchronized void remove(String name) {
     try {
-      if (users.apply(name).isEmpty() && volumes.remove(name) != null) {
+      if (volumes.remove(name) != null) {
         Directories.delete(folder.resolve(name));
       }
     } catch (IOException e) {
@@ -63,7 +67,12 @@ final class MemoryVolumes implements VolumeStore {
   @Override
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
     Map<String, List<VolumeSurvey.User>> all = new HashMap<>();
-    names.forEach(name -> all.put(name, users.apply(name)));
+    names.forEach(name -> all.put(name, engine.users(name)));
     return all;
+  }
+
+  @Override
+  public Optional<VolumeWriter> writer(String container) {
+    return engine.writer(container);
   }
 }

@@ -2,6 +2,7 @@ package io.skep.agent.move;
 
 import io.skep.agent.copy.TreeReceiver;
 import io.skep.agent.copy.Trees;
+import io.skep.agent.data.MovedAway;
 import io.skep.agent.move.MoveLedger.Arrival;
 import io.skep.agent.move.MoveLedger.End;
 import io.skep.agent.move.MoveLedger.Outcome;
@@ -42,7 +43,7 @@ final class Arrivals {
    */
   void receive(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
     Staging staging = new Staging(host, cargo.move());
-    Staging.State state = staging.state().orElse(new Staging.State(-1, false, Map.of()));
+    Staging.State state = staging.state().orElse(Staging.State.NONE);
     boolean compares = state.complete() && state.version() == cargo.version();
     if (ledger.end(cargo.move()).isPresent()) {
       throw new Refusal("the move has ended");
@@ -58,11 +59,13 @@ final class Arrivals {
     }
     if (cargo.version() > state.version()) {
       staging.create();
-      staging.write(new Staging.State(cargo.version(), false, Map.of()));
+      state = new Staging.State(cargo.version(), false, Map.of(), state.copied(), state.orphaned());
+      staging.write(state);
     }
     PassMessages.write(link, host.confinement());
-    Map<String, Map<String, String>> labels =
-        PassMessages.read(link, PassMessages.Offer.class).labels();
+    PassMessages.Offer offer = PassMessages.read(link, PassMessages.Offer.class);
+    Map<String, Map<String, String>> labels = offer.labels();
+    requireSameVolumes(staging, state, offer);
     if (compares && !labels.equals(state.labels())) {
       throw new Refusal("a volume was removed or made since the last pass");
     }
@@ -81,11 +84,36 @@ final class Arrivals {
       }
     }
     PassMessages.read(link, Boolean.class);
+    Map<String, String> copied = new TreeMap<>();
+    labels.keySet().forEach(name -> copied.put(name, offer.ids().getOrDefault(name, "")));
+    staging.write(
+        new Staging.State(
+            cargo.version(), cargo.last(), cargo.last() ? labels : Map.of(), copied, false));
     if (cargo.last()) {
-      staging.write(new Staging.State(cargo.version(), true, labels));
       ledger.passed(cargo.volumes(), cargo.version());
     }
     PassMessages.write(link, true);
+  }
+
+  /**
+   * Refuses a pass if the sender lacks a volume of which an earlier pass has brought files, or has
+   * another one of that name. The pass would delete the copy, which may be the last one.
+   */
+  private static void requireSameVolumes(
+      Staging staging, Staging.State state, PassMessages.Offer offer) throws IOException {
+    for (Map.Entry<String, String> copy : state.copied().entrySet()) {
+      String name = copy.getKey();
+      boolean same =
+          offer.labels().containsKey(name)
+              && (copy.getValue().isEmpty() || copy.getValue().equals(offer.ids().get(name)));
+      if (!same && staging.hasFiles(name)) {
+        staging.write(
+            new Staging.State(
+                state.version(), state.complete(), state.labels(), state.copied(), true));
+        throw new Refusal(
+            "volume " + name + " was removed from the old node; the copy here is kept");
+      }
+    }
   }
 
   private void receiveTree(Staging staging, String name, Link link, boolean compares)
@@ -146,7 +174,7 @@ final class Arrivals {
     Trees.delete(staging.pool(name));
     Optional<String> aside = host.setAside(name, "replaced", order.move());
     ledger.arrived(name, new Arrival(order.move(), order.version()));
-    movedAway.forget(host.folder(), name::equals);
+    movedAway.forget(host.folder(), name);
     Map<String, String> labels = state.labels().get(name);
     if (labels == null) {
       Files.delete(staging.copy(name));
@@ -159,8 +187,8 @@ final class Arrivals {
 
   /**
    * Takes the real names from the copies that an abandoned move has adopted, and returns their new
-   * ones. They are kept, as somebody may have written to them. No other order may change names
-   * meanwhile.
+   * ones. They are kept, as somebody may have written to them, and so is a staged copy whose
+   * original may be gone. No other order may change names meanwhile.
    */
   Map<String, String> abandon(HostVolumes host, DiscardVolumes order) throws IOException {
     receivers.remove(order.move());
@@ -178,6 +206,14 @@ final class Arrivals {
         host.requireNoRunning(List.of(name), _ -> true);
         host.setAside(name, "abandoned", order.move()).ifPresent(aside -> names.put(name, aside));
       }
+    }
+    Staging staging = new Staging(host, order.move());
+    Staging.State state = staging.state().orElse(Staging.State.NONE);
+    for (String name : state.copied().keySet()) {
+      if ((state.orphaned() || order.keep().contains(name)) && staging.hasFiles(name)) {
+        host.keep(name, "abandoned", order.move(), staging.copy(name));
+      }
+      host.lastAside(name, "abandoned", order.move()).ifPresent(aside -> names.put(name, aside));
     }
     ledger.ended(order.move(), new End(Outcome.DISCARDED, names));
     return names;

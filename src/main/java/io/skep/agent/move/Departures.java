@@ -3,6 +3,7 @@ package io.skep.agent.move;
 import io.skep.agent.copy.Owners;
 import io.skep.agent.copy.TreeSender;
 import io.skep.agent.copy.Trees;
+import io.skep.agent.data.VolumeFiles;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.transfer.Link;
 import io.skep.model.inventory.VolumeSurvey;
@@ -36,13 +37,13 @@ final class Departures {
   }
 
   private final MoveLedger ledger;
-  private final MovedAway movedAway;
+  private final VolumeFiles files;
 
   /** A running pass has taken its memory out, so a second one of its move begins without. */
   private final Map<String, Memory> resting = new ConcurrentHashMap<>();
 
-  Departures(MoveLedger ledger, MovedAway movedAway) {
-    this.movedAway = movedAway;
+  Departures(MoveLedger ledger, VolumeFiles files) {
+    this.files = files;
     this.ledger = ledger;
   }
 
@@ -55,8 +56,12 @@ final class Departures {
     }
     try {
       requireAtRest(host, cargo);
-      sendTrees(host, cargo, link, memory);
+      Map<String, String> ids = ids(host, cargo);
+      sendTrees(host, cargo, link, memory, ids);
       requireAtRest(host, cargo);
+      if (!ids.equals(ids(host, cargo))) {
+        throw new IOException("a volume was removed or made during the copy");
+      }
       PassMessages.write(link, true);
       PassMessages.read(link, Boolean.class);
       if (cargo.last()) {
@@ -75,7 +80,19 @@ final class Departures {
     }
   }
 
-  private void sendTrees(HostVolumes host, VolumeCargo cargo, Link link, Memory memory)
+  /** Returns the ID of each volume that the engine has; an empty text for one without. */
+  private Map<String, String> ids(HostVolumes host, VolumeCargo cargo) throws IOException {
+    Map<String, String> ids = new TreeMap<>();
+    for (String name : cargo.volumes()) {
+      if (host.find(name).isPresent()) {
+        ids.put(name, files.look(name).validId());
+      }
+    }
+    return ids;
+  }
+
+  private void sendTrees(
+      HostVolumes host, VolumeCargo cargo, Link link, Memory memory, Map<String, String> ids)
       throws IOException {
     Map<String, Map<String, String>> labels = new TreeMap<>();
     for (String name : cargo.volumes()) {
@@ -85,7 +102,7 @@ final class Departures {
     }
     Owners owners =
         OwnerShift.between(host.confinement(), PassMessages.read(link, Confinement.class));
-    PassMessages.write(link, new PassMessages.Offer(labels));
+    PassMessages.write(link, new PassMessages.Offer(labels, ids));
     long total = memory.bytes > 0 ? memory.bytes : measure(host, List.copyOf(labels.keySet()));
     long[] done = {0};
     for (String name : labels.keySet()) {
@@ -139,7 +156,7 @@ final class Departures {
       if (!ledger.hasArrivedAfter(name, order.version())) {
         host.requireNoRunning(List.of(name), VolumeSurvey.User::writable);
         if (!host.isEmpty(name)) {
-          movedAway.note(host.folder(), name, order.to());
+          files.movedAway().note(host.folder(), name, order.to());
         }
         host.setAside(name, "moved", order.move()).ifPresent(aside -> names.put(name, aside));
       }

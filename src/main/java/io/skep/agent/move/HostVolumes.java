@@ -9,6 +9,7 @@ import io.skep.agent.engine.VolumeStore;
 import io.skep.files.Directories;
 import io.skep.model.display.PlainText;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.LocalVolumes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ final class HostVolumes {
   static final String ORIGINAL = "io.skep.move.volume";
 
   private static final String DATA = "_data";
-  private static final int LONGEST_NAME = 255;
+
   private static final int MOST_VOLUMES = 1_000;
   private static final Duration DEADLINE = Duration.ofMinutes(1);
 
@@ -60,15 +61,11 @@ final class HostVolumes {
       throw new Refusal("volumes: " + names.size() + " (expected: <= " + MOST_VOLUMES + ")");
     }
     for (String name : names) {
-      if (!isLocalName(name)) {
+      if (!LocalVolumes.isName(name)) {
         throw new Refusal(
             "volume: " + PlainText.quoted(name) + " (expected: the name of a local volume)");
       }
     }
-  }
-
-  static boolean isLocalName(String name) {
-    return name.length() <= LONGEST_NAME && name.matches("[a-zA-Z0-9][\\w.-]*");
   }
 
   Path folder() {
@@ -175,15 +172,54 @@ final class HostVolumes {
   Optional<String> setAside(String name, String kind, String move) throws IOException {
     if (findMovable(name).isPresent()) {
       if (!isEmpty(name)) {
-        String aside = asideName(name, kind, move, countAside(name, kind, move) + 1);
-        create(aside, Map.of(), Map.of(MOVE, move, KIND, kind, ORIGINAL, name));
-        findMovable(aside);
-        fill(aside, data(name));
+        keep(name, kind, move, data(name));
       }
       restoreDirectory(name);
       removeIfUnused(name);
     }
     return lastAside(name, kind, move);
+  }
+
+  /** Makes a new volume of a directory with the files of a volume, and returns its name. */
+  String keep(String name, String kind, String move, Path directory) throws IOException {
+    String aside = asideName(name, kind, move, countAside(name, kind, move) + 1);
+    create(aside, Map.of(), Map.of(MOVE, move, KIND, kind, ORIGINAL, name));
+    findMovable(aside);
+    fill(aside, directory);
+    return aside;
+  }
+
+  /** Gives the files of an old copy their volume's name again; returns what it has set aside. */
+  Optional<String> restore(String copy, String name, String token) throws IOException {
+    if (findMovable(copy).isEmpty() || isEmpty(copy)) {
+      throw new Refusal("volume " + copy + " is missing or empty");
+    }
+    requireNoRunning(List.of(copy, name), _ -> true);
+    Optional<String> aside = setAside(name, "replaced", token);
+    create(name, Map.of(), Map.of());
+    fill(name, data(copy));
+    restoreDirectory(copy);
+    removeIfUnused(copy);
+    return aside;
+  }
+
+  /** Removes a volume with its files, and the containers of ended tasks that still hold it. */
+  void remove(String name) throws IOException {
+    List<VolumeSurvey.User> users = users(List.of(name)).getOrDefault(name, List.of());
+    for (VolumeSurvey.User user : users) {
+      if (user.running() || user.task().isEmpty()) {
+        throw new Refusal("volume " + name + " is in use by the container " + user.container());
+      }
+    }
+    call(
+        () -> {
+          users.forEach(user -> engine.remove(user.container()));
+          return name;
+        });
+    removeIfUnused(name);
+    if (find(name).isPresent()) {
+      throw new Refusal("the engine has not removed volume " + name);
+    }
   }
 
   /** Returns what {@link #setAside} has returned, without changing anything. */
@@ -203,7 +239,9 @@ final class HostVolumes {
 
   private static String asideName(String name, String kind, String move, int number) {
     String suffix = "." + kind + "-" + move + (number > 1 ? "-" + number : "");
-    return name.substring(0, Math.min(name.length(), LONGEST_NAME - suffix.length())) + suffix;
+    return name.substring(
+            0, Math.min(name.length(), LocalVolumes.MAX_NAME_LENGTH - suffix.length()))
+        + suffix;
   }
 
   /** Makes a directory that of an empty volume, in one step. Fails if the volume has files. */

@@ -1,6 +1,7 @@
 package io.skep.agent.move;
 
 import io.skep.agent.transfer.Link;
+import io.skep.model.Immutable;
 import io.skep.model.json.StoredJson;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -15,8 +16,12 @@ import java.util.Map;
 final class PassMessages {
   private static final int LARGEST = 4 << 20;
 
-  /** The volumes that the sender has, with their labels. */
-  record Offer(Map<String, Map<String, String>> labels) {}
+  /** The volumes that the sender has, with their labels and IDs. A node of 0.4.0 sends no IDs. */
+  record Offer(Map<String, Map<String, String>> labels, Map<String, String> ids) {
+    Offer {
+      ids = Immutable.sortedOrEmpty(ids);
+    }
+  }
 
   private PassMessages() {}
 

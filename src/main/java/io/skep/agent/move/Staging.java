@@ -3,6 +3,7 @@ package io.skep.agent.move;
 import io.skep.agent.copy.Trees;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
+import io.skep.model.Immutable;
 import io.skep.model.json.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,8 +31,21 @@ record Staging(HostVolumes host, String move) {
    * @param version that of the latest pass that has begun
    * @param complete whether that was a last pass, and has put everything on the disk
    * @param labels those of each volume that the sender has, once the copy is complete
+   * @param copied the sender's ID of each volume of which a whole pass has arrived
+   * @param orphaned whether the sender has since lost one of those, so that the copies must stay
    */
-  record State(long version, boolean complete, Map<String, Map<String, String>> labels) {}
+  record State(
+      long version,
+      boolean complete,
+      Map<String, Map<String, String>> labels,
+      Map<String, String> copied,
+      boolean orphaned) {
+    static final State NONE = new State(-1, false, Map.of(), Map.of(), false);
+
+    State {
+      copied = Immutable.sortedOrEmpty(copied);
+    }
+  }
 
   private String name() {
     return "skep-incoming-" + move;
@@ -54,6 +68,10 @@ record Staging(HostVolumes host, String move) {
   /** The copy of a volume; it is gone once it has its name. */
   Path copy(String volume) {
     return folder().resolve("copies").resolve(volume);
+  }
+
+  boolean hasFiles(String volume) throws IOException {
+    return Files.exists(copy(volume)) && !Trees.isEmpty(copy(volume));
   }
 
   Path pool(String volume) {

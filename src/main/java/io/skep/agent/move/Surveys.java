@@ -4,6 +4,7 @@ import io.skep.agent.copy.Room;
 import io.skep.agent.copy.Trees;
 import io.skep.agent.engine.VolumeStore;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.protocol.AgentQuestion.SurveyVolumes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class Surveys {
   private static VolumeSurvey.Volume volume(
       HostVolumes host, String name, boolean sizes, List<VolumeSurvey.User> users)
       throws IOException {
-    if (!HostVolumes.isLocalName(name)) {
+    if (!LocalVolumes.isName(name)) {
       return obstructed(name, "no local volume can have this name", users);
     }
     Optional<VolumeStore.Volume> volume = host.find(name);

@@ -1,14 +1,18 @@
 package io.skep.agent.move;
 
+import io.skep.agent.data.NodeData;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
+import io.skep.files.Directories;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AgentQuestion.AdoptVolumes;
 import io.skep.protocol.AgentQuestion.DiscardVolumes;
+import io.skep.protocol.AgentQuestion.RemoveCopy;
+import io.skep.protocol.AgentQuestion.RestoreCopy;
 import io.skep.protocol.AgentQuestion.SetVolumesAside;
 import io.skep.protocol.AgentQuestion.SurveyVolumes;
 import io.skep.protocol.VolumeCargo;
@@ -17,6 +21,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +34,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final MovedAway movedAway;
+  private final NodeData data;
   private final Departures departures;
   private final Arrivals arrivals;
   private final Semaphore orders = new Semaphore(MOST_ORDERS);
@@ -49,14 +54,14 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     this.engine = engine;
     this.calls = calls;
     MoveLedger ledger = new MoveLedger(folder.resolve("ledger.json"));
-    this.movedAway = new MovedAway(engine);
-    this.departures = new Departures(ledger, movedAway);
-    this.arrivals = new Arrivals(ledger, movedAway);
+    this.data = new NodeData(engine, Directories.parent(folder));
+    this.departures = new Departures(ledger, data.files());
+    this.arrivals = new Arrivals(ledger, data.files().movedAway());
   }
 
-  /** Returns the volumes that have left this host. */
-  public MovedAway movedAway() {
-    return movedAway;
+  /** Returns the recorded volumes of this node. */
+  public NodeData data() {
+    return data;
   }
 
   @Override
@@ -103,7 +108,15 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
         case SetVolumesAside order ->
             changed(alone(order.move(), order.volumes(), host -> setAside(host, order)));
         case DiscardVolumes order ->
-            changed(alone(order.move(), List.of(), host -> discard(host, order)));
+            changed(alone(order.move(), order.keep(), host -> discard(host, order)));
+        case RemoveCopy order ->
+            changed(alone("copies", List.of(order.volume()), host -> remove(host, order.volume())));
+        case RestoreCopy order ->
+            changed(
+                alone(
+                    order.token(),
+                    List.of(order.copy(), order.volume()),
+                    host -> restore(host, order)));
       };
     } catch (Refusal e) {
       return new AgentAnswer.VolumesChanged(String.valueOf(e.getMessage()), Map.of());
@@ -150,6 +163,21 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     }
     new Staging(host, order.move()).delete();
     return names;
+  }
+
+  private Map<String, String> remove(HostVolumes host, String name) throws IOException {
+    synchronized (naming) {
+      host.remove(name);
+      return Map.of();
+    }
+  }
+
+  private Map<String, String> restore(HostVolumes host, RestoreCopy order) throws IOException {
+    synchronized (naming) {
+      Optional<String> aside = host.restore(order.copy(), order.volume(), order.token());
+      data.files().movedAway().forget(host.folder(), order.volume());
+      return aside.map(name -> Map.of(order.volume(), name)).orElse(Map.of());
+    }
   }
 
   /** A step of a move; returns the names of what it has set aside. */

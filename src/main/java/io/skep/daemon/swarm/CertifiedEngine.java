@@ -166,6 +166,11 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
+  public boolean hasVolumes() {
+    return engine.hasVolumes();
+  }
+
+  @Override
   public VolumeStore volumes() {
     return engine.volumes();
   }

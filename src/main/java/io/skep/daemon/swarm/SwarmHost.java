@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.ApiSockets;
+import io.skep.agent.data.NodeData;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.gate.ActiveSwarm;
@@ -244,6 +245,15 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         .flatMap(SwarmNode::manager)
         .map(self -> self.system().journal().makeRoom())
         .orElseGet(SwarmLifecycle.super::makeRoom);
+  }
+
+  /**
+   * Returns the recorded volumes of this host. They are read from the disk while no node is open.
+   */
+  public NodeData data() {
+    return membership()
+        .map(SwarmNode::data)
+        .orElseGet(() -> new NodeData(options.containers(), data.swarm()));
   }
 
   @Override

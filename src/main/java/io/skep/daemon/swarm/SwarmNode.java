@@ -2,6 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
+import io.skep.agent.data.NodeData;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
@@ -52,6 +53,7 @@ public final class SwarmNode implements AutoCloseable {
   private final EngineCalls calls;
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
+  private final NodeData data;
   private final CertifiedEngine certified;
   private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions, this::examined);
   private final NodeContext context;
@@ -93,6 +95,7 @@ public final class SwarmNode implements AutoCloseable {
           ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
       Relay relay = new Relay();
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
+      this.data = moves.data();
       List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified));
       ActorRef<AgentMessage> agent =
           node.agent(
@@ -206,6 +209,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Connects containers that belong to no task to the swarm's networks. */
+  NodeData data() {
+    return data;
+  }
+
   NodeAttachments attachments() {
     return attachments;
   }

@@ -9,6 +9,7 @@ import io.skep.model.OneOff;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
@@ -17,6 +18,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.scheduler.MoveTargets;
 import io.skep.scheduler.TaskGroup;
+import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -121,12 +123,15 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   private static List<String> anonymous(SwarmView view, String service, long slot) {
-    return tasks(view, service, slot)
-        .flatMap(task -> Stream.ofNullable(task.status().containerStatus()))
-        .flatMap(container -> Stream.ofNullable(container.keptVolumes()))
-        .flatMap(List::stream)
-        .distinct()
-        .sorted()
+    LocalData data = new LocalData(view);
+    return data.of(service).stream()
+        .filter(
+            record ->
+                data.currentUsers(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.slot() == slot && user.source().equals(AnonymousVolumes.SOURCE)))
+        .map(VolumeRecord::name)
         .toList();
   }
 
@@ -147,16 +152,12 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
     for (Use use : uses) {
       for (Use each : other.uses) {
         if ((use.slot() == each.slot() && use.service().equals(each.service()))
-            || (use.volume().equals(each.volume()) && isVolume(use.volume()))) {
+            || (use.volume().equals(each.volume()) && LocalVolumes.isName(use.volume()))) {
           return true;
         }
       }
     }
     return false;
-  }
-
-  private static boolean isVolume(String name) {
-    return name.matches("[A-Za-z0-9][\\w.-]*");
   }
 
   static Optional<Service> service(SwarmView view, String name) {
@@ -222,11 +223,11 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
 
   /** Returns the names of the volumes, sorted. */
   public List<String> volumes() {
-    return uses.stream().map(Use::volume).filter(DataGroup::isVolume).distinct().sorted().toList();
+    return uses.stream().map(Use::volume).filter(LocalVolumes::isName).distinct().sorted().toList();
   }
 
   /** Returns what the slots of these uses ask of a node; those that may go anywhere ask nothing. */
-  static List<MoveTargets.Mover> movers(SwarmView view, List<Use> uses) {
+  public static List<MoveTargets.Mover> movers(SwarmView view, List<Use> uses) {
     Map<String, MoveTargets.Mover> movers = new TreeMap<>();
     for (Use use : uses) {
       Service service = service(view, use.service()).orElse(null);

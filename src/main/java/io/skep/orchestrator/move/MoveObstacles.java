@@ -4,15 +4,15 @@ import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
-import io.skep.model.SlotData;
-import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,13 +27,27 @@ final class MoveObstacles {
    * @param moves whether a task's slot goes with them
    */
   static Optional<String> ofSource(
-      SwarmView view, VolumeSurvey source, Collection<String> volumes, Predicate<Task> moves) {
+      SwarmView view,
+      NodeId node,
+      VolumeSurvey source,
+      Collection<String> volumes,
+      Predicate<Task> moves) {
     Predicate<VolumeSurvey.User> stays =
         user ->
             task(view, user)
                 .filter(task -> !task.isWanted() || moves.test(task) || OneOff.is(task.serviceId()))
                 .isEmpty();
-    return first(source, volumes, volume -> inUse(view, volume, stays));
+    return first(
+        source, volumes, volume -> lost(view, node, volume).or(() -> inUse(view, volume, stays)));
+  }
+
+  /** A move of a lost volume would report success, and leave the slot an empty one. */
+  private static Optional<String> lost(SwarmView view, NodeId node, VolumeSurvey.Volume volume) {
+    return new LocalData(view)
+        .find(node, volume.name())
+        .map(VolumeRecord::state)
+        .filter(state -> state.isLost() || (state == CopyState.FILLED && !volume.exists()))
+        .map(_ -> "has lost its files; see skep data volumes");
   }
 
   /** Returns why a node cannot take the volumes of a part, whatever their size. */
@@ -55,41 +69,34 @@ final class MoveObstacles {
 
   /** Returns a slot that has its own data under one of these names on a node. */
   static Optional<String> ofHomes(SwarmView view, NodeId node, Collection<String> volumes) {
-    List<String> found = new ArrayList<>();
-    view.shared()
-        .homes()
-        .services()
-        .forEach(
-            (service, slots) ->
-                slots.forEach(
-                    (slot, data) ->
-                        data.homes().stream()
-                            .filter(home -> home.node().equals(node) && !home.isNamed())
-                            .filter(home -> volumes.contains(home.volume()))
-                            .filter(_ -> view.serviceNamed(service).isPresent())
-                            .forEach(
-                                home ->
-                                    found.add(
-                                        "%s.%d has its own volume %s there"
-                                            .formatted(service, slot, home.volume())))));
-    return found.stream().min(String::compareTo);
+    LocalData data = new LocalData(view);
+    return volumes.stream()
+        .flatMap(name -> data.find(node, name).stream())
+        .flatMap(
+            record ->
+                data.currentUsers(record).stream()
+                    .filter(
+                        user ->
+                            user.slot() != VolumeUser.GLOBAL
+                                && data.service(user.service()).isPresent())
+                    .map(
+                        user ->
+                            "%s.%d has its own volume %s there"
+                                .formatted(user.service(), user.slot(), record.name())))
+        .min(String::compareTo);
   }
 
   /** Whether a slot has left this volume on the new node once. That copy is set aside. */
   private static boolean isOlderCopy(SwarmView view, Part part, String volume) {
-    return part.uses().stream()
-        .filter(use -> use.volume().equals(volume))
-        .flatMap(
-            use ->
-                view
-                    .shared()
-                    .homes()
-                    .of(use.service())
-                    .getOrDefault(use.slot(), SlotData.NONE)
-                    .of(List.of(use.source()))
-                    .stream())
-        .map(Home::earlier)
-        .anyMatch(nodes -> nodes.contains(part.to().id()));
+    return new LocalData(view)
+        .find(part.to().id(), volume).stream()
+            .flatMap(record -> record.users().stream())
+            .anyMatch(
+                user ->
+                    part.uses().stream()
+                        .anyMatch(
+                            use ->
+                                use.slot() == user.slot() && use.service().equals(user.service())));
   }
 
   private static Optional<String> first(

@@ -226,7 +226,11 @@ public final class MovePlan {
         .or(
             () ->
                 MoveObstacles.ofSource(
-                    view, source, volumes, task -> group.has(task.serviceName(), task.slot())));
+                    view,
+                    from,
+                    source,
+                    volumes,
+                    task -> group.has(task.serviceName(), task.slot())));
   }
 
   private Optional<String> claimed(NodeId node, Collection<String> volumes) {

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a move does next. All of it follows from the view, so a new leader goes on where the
@@ -117,6 +118,18 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return phase.isBeforeSwitch() && failingFor.compareTo(patience) >= 0
         ? abandon(why)
         : new MoveStep.Wait(why);
+  }
+
+  /**
+   * Returns the volumes whose copies the new node must keep when the move is aborted: a copy is
+   * deleted only if the old node has just shown the original.
+   *
+   * @param source null if the old node does not answer
+   */
+  public List<String> unseen(@Nullable VolumeSurvey source) {
+    return move().present().volumes().stream()
+        .filter(name -> source == null || source.volume(name).filter(it -> !it.empty()).isEmpty())
+        .toList();
   }
 
   /** Returns the event by which the present part has moved. */
@@ -283,7 +296,10 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     Part part = move().present();
     String there = part.to().hostname() + ": ";
     return outgrown()
-        .or(() -> MoveObstacles.ofSource(view, source, part.volumes(), this::moves))
+        .or(
+            () ->
+                MoveObstacles.ofSource(
+                    view, move().spec().from().id(), source, part.volumes(), this::moves))
         .or(() -> MoveObstacles.ofTarget(view, part, target).map(there::concat))
         .or(
             () ->

@@ -1,6 +1,7 @@
 package io.skep.agent.move;
 
 import io.skep.agent.copy.Ends;
+import io.skep.agent.data.VolumeFiles;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.model.inventory.VolumeSurvey;
@@ -28,8 +29,8 @@ final class MovingNode implements AutoCloseable {
     moves = new VolumeMoves(engine, calls, folder);
   }
 
-  MovedAway movedAway() {
-    return moves.movedAway();
+  VolumeFiles files() {
+    return moves.data().files();
   }
 
   Path data(String volume) {
@@ -57,8 +58,8 @@ final class MovingNode implements AutoCloseable {
         .join();
   }
 
-  AgentAnswer discard(String move, long version) {
-    return moves.answer(new AgentQuestion.DiscardVolumes(move, version)).join();
+  AgentAnswer discard(String move, long version, String... keep) {
+    return moves.answer(new AgentQuestion.DiscardVolumes(move, version, List.of(keep))).join();
   }
 
   @Override

@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -249,26 +248,23 @@ class VolumeMovesTest {
     a.setAside("m1", 3, "db");
     engineA.volumes().removeIfUnused("db.moved-m1");
     try (MovingNode later = new MovingNode(engineA, folder.resolve("joined-again"))) {
-      Supplier<Optional<String>> expecting =
-          () -> later.movedAway().obstacle("db"::equals, "db"::equals);
-      assertThat(later.movedAway().obstacle("other"::equals, "other"::equals)).isEmpty();
-      assertThat(expecting.get().orElseThrow())
-          .startsWith("waiting for volume db, which has moved from this host to n2");
-      assertThat(later.movedAway().obstacle("db"::equals, _ -> false)).isEmpty();
-      assertThat(expecting.get()).isEmpty();
+      assertThat(later.files().movedTo("other")).isEmpty();
+      assertThat(later.files().movedTo("db")).contains("n2");
+      engineA.volumes().create("db", Map.of(), Map.of());
+      later.files().mark("db", false);
+      assertThat(later.files().movedTo("db")).isEmpty();
 
       engineA.volumes().create("db", Map.of(), Map.of());
       write(a, "db", "anew");
       later.setAside("m2", 13, "db");
       engineA.volumes().create("db", Map.of(), Map.of());
-      assertThat(expecting.get()).isPresent();
+      assertThat(later.files().movedTo("db")).contains("n2");
       Inventory found =
           new Inventory(
               List.of(new Inventory.Volume("db", false, "")), List.of(), List.of(), List.of());
-      assertThat(later.movedAway().without(found).volumes()).isEmpty();
+      assertThat(later.files().movedAway().without(found).volumes()).isEmpty();
       write(a, "db", "copied back by hand");
-      assertThat(later.movedAway().without(found)).isEqualTo(found);
-      assertThat(expecting.get()).isEmpty();
+      assertThat(later.files().movedAway().without(found)).isEqualTo(found);
     }
   }
 

@@ -1,0 +1,193 @@
+package io.skep.agent;
+
+import io.skep.agent.data.VolumeDisk;
+import io.skep.agent.data.VolumeGate;
+import io.skep.agent.data.VolumeGate.Lost;
+import io.skep.agent.data.VolumeGate.Obstacle;
+import io.skep.agent.data.VolumeGate.Request;
+import io.skep.agent.data.VolumeGate.SecondWriter;
+import io.skep.agent.engine.ContainerView;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.Immutable;
+import io.skep.model.OneOff;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.Program;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import io.skep.model.template.TemplateException;
+import io.skep.protocol.AssignedTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Leads a task through the {@link VolumeGate}, and says what it waits for there. Blocks. */
+record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
+  /** Returns what the task must wait for before its container is created; empty if nothing. */
+  Optional<String> beforeCreate(AssignedTask task) {
+    try {
+      Request request = request(task);
+      Optional<? extends Obstacle> obstacle = gate.beforeCreate(request);
+      if (obstacle.isEmpty() && OneOff.is(task.serviceId()) && engine.hasVolumes()) {
+        obstacle = gate.secondWriter(request); // Its client is told before it attaches.
+      }
+      return obstacle.map(it -> words(task, request, it));
+    } catch (IOException e) {
+      return Optional.of(unreadable(e));
+    }
+  }
+
+  /** Runs a step that may start the task's container, or says why it must wait. */
+  <T> T start(AssignedTask task, Supplier<T> step, Function<String, T> waiting) {
+    try {
+      Request request = request(task);
+      if (request.mounts().isEmpty()
+          || !engine.hasVolumes()
+          || engine.inspect(task.name()).filter(ContainerView::started).isPresent()) {
+        return step.get();
+      }
+      try {
+        return gate.beforeStart(request)
+            .map(it -> waiting.apply(words(task, request, it)))
+            .orElseGet(step);
+      } finally {
+        gate.started(request);
+      }
+    } catch (IOException e) {
+      return waiting.apply(unreadable(e));
+    }
+  }
+
+  private static String unreadable(IOException error) {
+    return "waiting for its volumes, which cannot be read: " + error.getMessage();
+  }
+
+  private static String words(AssignedTask task, Request request, Obstacle obstacle) {
+    String service = OneOff.ownerName(task.serviceName());
+    return switch (obstacle) {
+      case Lost lost when task.met().localVolumes() == null ->
+          TaskStatus.AWAITS_DATA + lost.words() + "; see the label " + DataPolicy.LABEL;
+      case Lost lost when lost.recorded() || OneOff.is(task.serviceId()) ->
+          TaskStatus.AWAITS_DATA + lost.words() + "; see skep why " + service;
+      case Lost lost -> "waiting for the leader to check volume " + lost.volume();
+      case SecondWriter it when it.other().hasSlotOf(request.container()) -> TaskStatus.NEEDS_ROOM;
+      case SecondWriter(String volume, VolumeWriter other) ->
+          "%s%s to stop, as both would run the same program on volume %s; if that is meant, label the service %s=true"
+              .formatted(
+                  TaskStatus.AWAITS_WRITER, other.container(), volume, DataPolicy.SHARE_LABEL);
+    };
+  }
+
+  private Request request(AssignedTask task) throws IOException {
+    ContainerSpec spec = Objects.requireNonNull(task.spec().containerSpec());
+    List<ExpectedVolume> recorded = task.met().localVolumes();
+    Map<String, Boolean> mounts = new TreeMap<>();
+    try {
+      LocalVolumes.onlyRead(task.spec()).forEach(name -> mounts.put(name, false));
+      LocalVolumes.of(task.spec())
+          .forEach(source -> mounts.put(TaskTemplates.text(task, source), true));
+    } catch (TemplateException e) {
+      mounts.clear(); // The task is rejected when its container is created.
+    }
+    mounts.keySet().removeIf(name -> !LocalVolumes.isName(name));
+    List<ExpectedVolume> expected =
+        recorded == null ? fromHomes(task, spec, !mounts.isEmpty()) : recorded;
+    expected.stream()
+        .map(ExpectedVolume::name)
+        .filter(name -> isKept(task, name))
+        .forEach(name -> mounts.put(name, true));
+    createWithOptions(task, spec, expected);
+    return new Request(
+        new VolumeWriter(task.name(), TaskLabels.of(task, spec), Program.of(spec)),
+        mounts,
+        expected);
+  }
+
+  /** Creates recorded volumes whose files are on a device, as those show only once they exist. */
+  private void createWithOptions(
+      AssignedTask task, ContainerSpec spec, List<ExpectedVolume> expected) {
+    for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
+      VolumeOptions options = mount.volumeOptions();
+      LogDriver driver = options == null ? null : options.driverConfig();
+      Map<String, String> settings = driver == null ? null : driver.options();
+      if (options != null
+          && settings != null
+          && settings.containsKey("device")
+          && engine.hasVolumes()
+          && LocalVolumes.of(task.spec()).contains(mount.source())) {
+        expected.stream()
+            .map(ExpectedVolume::name)
+            .filter(name -> name.equals(mount.source()))
+            .forEach(
+                name ->
+                    engine
+                        .volumes()
+                        .create(name, settings, Immutable.sortedOrEmpty(options.labels())));
+      }
+    }
+  }
+
+  /**
+   * Returns what is expected of a task in a swarm below format 5, whose leader names only homes.
+   * One required volume with files shows that the disk is the same; the others may have been empty.
+   */
+  private List<ExpectedVolume> fromHomes(AssignedTask task, ContainerSpec spec, boolean hasNamed)
+      throws IOException {
+    Map<String, Boolean> required = new TreeMap<>();
+    for (String source : engine.hasVolumes() ? task.met().homes() : List.<String>of()) {
+      Stream<String> names =
+          !source.equals(AnonymousVolumes.SOURCE)
+              ? Stream.of(source)
+                  .filter(it -> hasNamed && LocalVolumes.of(task.spec()).contains(it))
+                  .map(it -> TaskTemplates.text(task, it))
+              : Stream.ofNullable(new SlotVolumes(engine).named(task, spec.mounts()))
+                  .flatMap(List::stream)
+                  .map(mount -> String.valueOf(mount.source()))
+                  .filter(name -> isKept(task, name));
+      names.forEach(name -> required.put(name, task.met().required().contains(source)));
+    }
+    for (String name : required.keySet()) {
+      if (required.getOrDefault(name, false) && disk.look(name).files() != CopyState.EMPTY) {
+        required.replaceAll((_, _) -> false);
+      }
+    }
+    List<ExpectedVolume.Service> own =
+        List.of(new ExpectedVolume.Service(OneOff.ownerName(task.serviceName()), Program.of(spec)));
+    return required.entrySet().stream()
+        .map(
+            each ->
+                new ExpectedVolume(
+                    each.getKey(),
+                    "",
+                    each.getValue() ? CopyState.MISSING : CopyState.EMPTY,
+                    own,
+                    true,
+                    false,
+                    false,
+                    ExpectedVolume.Sharing.OPEN))
+        .toList();
+  }
+
+  private static boolean isKept(AssignedTask task, String volume) {
+    String service = task.serviceName();
+    return SlotVolumes.areKept(task)
+        && ((AnonymousVolumes.isOne(volume, service)
+                && volume.startsWith(service + "." + task.slot() + "."))
+            || AnonymousVolumes.adopted(task.serviceLabels()).stream()
+                .anyMatch(each -> each.slot() == task.slot() && each.volume().equals(volume)));
+  }
+}

@@ -1,0 +1,258 @@
+package io.skep.agent.data;
+
+import com.fasterxml.jackson.core.JacksonException;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.VolumeStore;
+import io.skep.files.AtomicFile;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.FoundVolume;
+import io.skep.model.json.StoredJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and marks the volumes in an engine's folder. A volume's ID is in a file beside its {@code
+ * _data}, which no container sees and which goes with the volume. The ID begins with that of the
+ * folder, so a volume that was removed can be told from one whose disk is missing. Thread-safe.
+ */
+public final class VolumeFiles implements VolumeDisk {
+  private static final String DISK_FILE = "skep-disk-id";
+  private static final String MARK_FILE = "skep-volume.json";
+  private static final String DATA = "_data";
+  private static final Duration FOLDER_CACHE_TIME = Duration.ofMinutes(1);
+
+  /** PostgreSQL's lock file does not work between containers, and Redis has none. */
+  private static final Set<String> DATABASE_FILES =
+      Set.of("postmaster.pid", "dump.rdb", "appendonly.aof", "appendonlydir");
+
+  private static final int MAX_SEARCH_DEPTH = 3;
+  private static final int MAX_SEARCHED_ENTRIES = 200;
+
+  /** The content of a volume's mark. The inode is that of the directory that has its files. */
+  record Mark(String id, long inode, boolean sealed) {}
+
+  private record Folder(Path path, long foundAt) {}
+
+  private final Engine engine;
+  private final MovedAway movedAway;
+  private volatile @Nullable Folder folder;
+
+  /** Creates it for the volumes of an engine. */
+  public VolumeFiles(Engine engine) {
+    this.engine = engine;
+    this.movedAway = new MovedAway(engine);
+  }
+
+  public MovedAway movedAway() {
+    return movedAway;
+  }
+
+  @Override
+  public void refresh() {
+    folder = null;
+  }
+
+  /** Returns the engine's folder of volumes; empty if the engine is rootless or on another host. */
+  private Optional<Path> folder() {
+    Folder known = folder;
+    if (known == null
+        || System.nanoTime() - known.foundAt() > FOLDER_CACHE_TIME.toNanos()
+        || !Files.isDirectory(known.path())) {
+      try {
+        known = new Folder(engine.volumes().folder(), System.nanoTime());
+      } catch (EngineException e) {
+        if (e.isTemporary()) {
+          throw e;
+        }
+        return Optional.empty();
+      }
+      folder = known;
+    }
+    return Optional.of(known.path());
+  }
+
+  @Override
+  public FoundVolume look(String name) throws IOException {
+    Path volumes = folder().orElse(null);
+    String disk = volumes == null ? "" : read(volumes.resolve(DISK_FILE));
+    FoundVolume plain = volumes == null ? null : found(volumes, name, data(volumes, name), disk);
+    if (plain != null && plain.files() == CopyState.FILLED && plain.sameDirectory()) {
+      return plain; // The usual case needs no call to the engine.
+    }
+    VolumeStore.Volume volume = engine.volumes().find(name).orElse(null);
+    if (volume == null) {
+      boolean copiedIn = plain != null && plain.files() == CopyState.FILLED;
+      return copiedIn
+          ? Objects.requireNonNull(plain)
+          : FoundVolume.unmarked(false, CopyState.EMPTY, disk);
+    }
+    Optional<Path> data = Optional.ofNullable(volumes).flatMap(it -> directory(it, name, volume));
+    return volumes == null || data.isEmpty()
+        ? FoundVolume.unmarked(true, CopyState.UNKNOWN, disk)
+        : found(volumes, name, data.get(), disk);
+  }
+
+  private static FoundVolume found(Path volumes, String name, Path data, String disk)
+      throws IOException {
+    CopyState files = hasFiles(data) ? CopyState.FILLED : CopyState.EMPTY;
+    Mark mark = readMark(volumes.resolve(name)).orElse(null);
+    return mark == null
+        ? FoundVolume.unmarked(true, files, disk)
+        : new FoundVolume(
+            true,
+            files,
+            mark.id(),
+            Files.exists(data) && mark.inode() == inode(data),
+            mark.sealed(),
+            disk);
+  }
+
+  /** Returns the directory with a volume's files; empty if they show only while it is mounted. */
+  private static Optional<Path> directory(Path volumes, String name, VolumeStore.Volume volume) {
+    String device = volume.options().getOrDefault("device", "");
+    if (!volume.driver().equals("local")) {
+      return Optional.empty();
+    }
+    if (device.isEmpty()) {
+      return Optional.of(data(volumes, name));
+    }
+    return volume.options().getOrDefault("o", "").contains("bind") && device.startsWith("/")
+        ? Optional.of(onEngineHost(volumes, Path.of(device)))
+        : Optional.empty();
+  }
+
+  private static Path data(Path volumes, String name) {
+    Path data = volumes.resolve(name).resolve(DATA);
+    try {
+      Path target = Files.isSymbolicLink(data) ? Files.readSymbolicLink(data) : null;
+      return target != null && target.isAbsolute() ? onEngineHost(volumes, target) : data;
+    } catch (IOException e) {
+      return data;
+    }
+  }
+
+  /**
+   * The folder is below {@code /proc/PID/root} if this process has other mounts than the engine.
+   */
+  private static Path onEngineHost(Path volumes, Path absolute) {
+    return volumes.startsWith("/proc")
+        ? Path.of("/" + volumes.subpath(0, 3), absolute.toString())
+        : absolute;
+  }
+
+  /** Whether a directory has an entry besides that of a new ext4 file system. */
+  static boolean hasFiles(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.anyMatch(entry -> !entry.endsWith("lost+found"));
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  @Override
+  public synchronized FoundVolume mark(String name, boolean sealed) throws IOException {
+    FoundVolume found = look(name);
+    Path volumes = folder().orElse(null);
+    if (volumes == null || !found.exists() || found.files() == CopyState.UNKNOWN) {
+      return found;
+    }
+    movedAway.forget(volumes, name);
+    if (!found.validId().isEmpty() && found.sealed() == sealed) {
+      return found;
+    }
+    String disk = found.disk();
+    if (disk.isEmpty()) {
+      disk = randomId();
+      AtomicFile.replace(
+          volumes.resolve(DISK_FILE), disk.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+    }
+    Path data =
+        engine
+            .volumes()
+            .find(name)
+            .flatMap(it -> directory(volumes, name, it))
+            .orElse(data(volumes, name));
+    String id = found.validId().isEmpty() ? disk + "-" + randomId() : found.id();
+    AtomicFile.replace(
+        volumes.resolve(name).resolve(MARK_FILE),
+        StoredJson.MAPPER.writeValueAsBytes(new Mark(id, inode(data), sealed)),
+        AtomicFile.PRIVATE);
+    return new FoundVolume(true, found.files(), id, true, sealed, disk);
+  }
+
+  private static String randomId() {
+    return UUID.randomUUID().toString().substring(24);
+  }
+
+  private static long inode(Path directory) throws IOException {
+    return (Long) Files.getAttribute(directory, "unix:ino");
+  }
+
+  /** A damaged mark counts as none, so the volume is taken if it has files. */
+  private static Optional<Mark> readMark(Path volume) throws IOException {
+    String text = read(volume.resolve(MARK_FILE));
+    try {
+      return text.isEmpty()
+          ? Optional.empty()
+          : Optional.ofNullable(StoredJson.MAPPER.readValue(text, Mark.class))
+              .filter(mark -> mark.id() != null);
+    } catch (JacksonException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(1024), StandardCharsets.UTF_8).strip();
+    } catch (NoSuchFileException e) {
+      return "";
+    }
+  }
+
+  @Override
+  public Optional<String> movedTo(String name) throws IOException {
+    Path volumes = folder().orElse(null);
+    return volumes == null ? Optional.empty() : movedAway.destination(volumes, name);
+  }
+
+  @Override
+  public boolean holdsDatabase(String name) {
+    return folder()
+        .flatMap(volumes -> engine.volumes().find(name).flatMap(it -> directory(volumes, name, it)))
+        .filter(
+            data -> holdsDatabase(data, MAX_SEARCH_DEPTH, new AtomicInteger(MAX_SEARCHED_ENTRIES)))
+        .isPresent();
+  }
+
+  private static boolean holdsDatabase(Path directory, int depth, AtomicInteger budget) {
+    if (DATABASE_FILES.stream()
+        .anyMatch(file -> Files.exists(directory.resolve(file), LinkOption.NOFOLLOW_LINKS))) {
+      return true;
+    }
+    try (Stream<Path> entries = depth > 1 ? Files.list(directory) : Stream.empty()) {
+      return entries
+          .takeWhile(_ -> budget.getAndDecrement() > 0)
+          .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+          .anyMatch(entry -> holdsDatabase(entry, depth - 1, budget));
+    } catch (IOException | UncheckedIOException e) {
+      return false; // A directory that has just been deleted holds no database.
+    }
+  }
+}

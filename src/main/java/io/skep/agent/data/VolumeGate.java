@@ -1,0 +1,319 @@
+package io.skep.agent.data;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.FoundVolume;
+import io.skep.model.data.VolumeFinding;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.inventory.VolumeSurvey.User;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gate that every container passes before it is created and before it starts with local
+ * volumes: it does not start on a volume that has lost its files, nor beside a second instance of
+ * itself. The same comparison answers the leader's checks. Thread-safe; blocks, and throws {@link
+ * EngineException} if a retry may help.
+ */
+public final class VolumeGate {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeGate.class);
+
+  /**
+   * A container that is about to be created or started.
+   *
+   * @param mounts whether it may write to each of its volumes, by name
+   * @param expected the records of at least those volumes
+   */
+  public record Request(
+      VolumeWriter container, Map<String, Boolean> mounts, List<ExpectedVolume> expected) {
+    private List<ExpectedVolume> mounted() {
+      return expected.stream().filter(each -> mounts.containsKey(each.name())).toList();
+    }
+
+    private boolean writes(String volume) {
+      return mounts.getOrDefault(volume, false);
+    }
+  }
+
+  /** Why a container must wait. */
+  public sealed interface Obstacle {}
+
+  /**
+   * A volume has lost its files.
+   *
+   * @param recorded whether the leader knows that already
+   * @param filler the container that is filling it again; empty if there is none
+   */
+  public record Lost(
+      String volume, CopyState state, String movedTo, boolean recorded, String filler)
+      implements Obstacle {
+    /** Returns the sentence that names the volume and its state. */
+    public String words() {
+      return "volume %s %s"
+          .formatted(
+              volume,
+              filler.isEmpty() ? state.words(movedTo) : "is being filled by container " + filler);
+    }
+  }
+
+  /** Another container runs the same program on a volume. */
+  public record SecondWriter(String volume, VolumeWriter other) implements Obstacle {}
+
+  private final Engine engine;
+  private final VolumeDisk disk;
+
+  /** Held from a check until its container is in {@link #starting}, so that two cannot pass. */
+  private final ReentrantLock admission = new ReentrantLock();
+
+  private final Set<Request> starting = ConcurrentHashMap.newKeySet();
+
+  /** Creates the gate of a node. */
+  public VolumeGate(Engine engine, VolumeDisk disk) {
+    this.engine = engine;
+    this.disk = disk;
+  }
+
+  /**
+   * Returns the lost volume that keeps a container from being created. Its creation would make the
+   * volume anew, and may fill it with files of the image.
+   */
+  public Optional<Lost> beforeCreate(Request request) throws IOException {
+    List<ExpectedVolume> needed =
+        request.mounted().stream().filter(each -> !each.services().isEmpty()).toList();
+    if (needed.isEmpty() || !engine.hasVolumes()) {
+      return Optional.empty();
+    }
+    disk.refresh();
+    Map<String, List<User>> users = running(needed);
+    for (ExpectedVolume volume : needed) {
+      Optional<Lost> lost =
+          lost(volume, disk.look(volume.name()), users.getOrDefault(volume.name(), List.of()));
+      if (lost.isPresent() && isHeld(request, volume)) {
+        return lost;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A container that may write and runs another program is let through, as it may restore data. */
+  private boolean isHeld(Request request, ExpectedVolume volume) {
+    VolumeWriter container = request.container();
+    return !container.shares()
+        && (!request.writes(volume.name())
+            || volume.services().stream()
+                .anyMatch(
+                    service ->
+                        service.name().equals(container.service())
+                            || container.isComposeTwinOf(service.name())
+                            || resolved(container)
+                                .program()
+                                .sameAs(engine.volumes().withDefaults(service.program()))));
+  }
+
+  /**
+   * Returns what keeps a container from starting. If nothing does, the container counts as a writer
+   * until {@link #started}, which must follow in any case.
+   */
+  public Optional<Obstacle> beforeStart(Request request) throws IOException {
+    if (request.mounts().isEmpty() || !engine.hasVolumes()) {
+      return Optional.empty();
+    }
+    Optional<Obstacle> obstacle = beforeCreate(request).map(Obstacle.class::cast);
+    if (obstacle.isPresent()) {
+      return obstacle;
+    }
+    try {
+      admission.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unavailable("interrupted before a start", e);
+    }
+    try {
+      obstacle = secondWriter(request).map(Obstacle.class::cast);
+      if (obstacle.isEmpty()) {
+        starting.add(request);
+      }
+    } finally {
+      admission.unlock();
+    }
+    if (obstacle.isEmpty() && !request.container().service().isEmpty()) {
+      open(request);
+    }
+    return obstacle;
+  }
+
+  /** Notes that the engine has started the container of a request, or has failed to. */
+  public void started(Request request) {
+    starting.remove(request);
+  }
+
+  /** Returns a container beside which this one must not write. */
+  public Optional<SecondWriter> secondWriter(Request request) {
+    List<ExpectedVolume> written =
+        request.mounted().stream().filter(each -> request.writes(each.name())).toList();
+    // Read before the engine's list, so that a container that starts meanwhile is in one of both.
+    List<Request> others = List.copyOf(starting);
+    Map<String, List<User>> users = running(written);
+    for (ExpectedVolume volume : written) {
+      Optional<VolumeWriter> other =
+          Stream.concat(
+                  writers(users.getOrDefault(volume.name(), List.of())).stream(),
+                  others.stream()
+                      .filter(each -> each.writes(volume.name()))
+                      .map(each -> resolved(each.container())))
+              .filter(each -> !each.container().equals(request.container().container()))
+              .filter(each -> conflict(resolved(request.container()), each, volume))
+              .findFirst();
+      if (other.isPresent()) {
+        return Optional.of(new SecondWriter(volume.name(), other.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Marks and unseals the volumes of a task, but not a lost one that another service needs. */
+  private void open(Request request) throws IOException {
+    for (String name : new TreeSet<>(request.mounts().keySet())) {
+      ExpectedVolume volume =
+          request.mounted().stream()
+              .filter(each -> each.name().equals(name))
+              .findFirst()
+              .orElse(null);
+      if (request.writes(name)
+          && (volume == null
+              || volume.services().isEmpty()
+              || lost(volume, disk.look(name), List.of()).isEmpty())) {
+        mark(name, false);
+      }
+    }
+  }
+
+  /** Returns what the node has of these volumes, and marks those that are not lost. */
+  public List<VolumeFinding> check(List<ExpectedVolume> expected) throws IOException {
+    Map<String, List<User>> running = running(expected);
+    List<VolumeFinding> findings = new ArrayList<>();
+    for (ExpectedVolume volume : expected) {
+      if (!volume.claimed()) {
+        findings.add(check(volume, running.getOrDefault(volume.name(), List.of())));
+      }
+    }
+    return findings;
+  }
+
+  private VolumeFinding check(ExpectedVolume volume, List<User> users) throws IOException {
+    FoundVolume found = disk.look(volume.name());
+    Optional<Lost> lost = lost(volume, found, users);
+    if (lost.isPresent() && lost.get().state() != volume.state()) {
+      disk.refresh(); // The engine may keep its volumes elsewhere by now.
+      found = disk.look(volume.name());
+      lost = lost(volume, found, users);
+    }
+    if (lost.isEmpty() && found.exists()) {
+      boolean atRest =
+          users.isEmpty() && starting.stream().noneMatch(each -> each.writes(volume.name()));
+      boolean sealed =
+          volume.keepsFiles()
+              && found.files() == CopyState.FILLED
+              && (atRest || (found.sealed() && !hasTask(users)));
+      found = mark(volume.name(), sealed).orElse(found);
+    }
+    List<VolumeWriter> writers =
+        users.stream().filter(User::writable).count() < 2 ? List.of() : writers(users);
+    return new VolumeFinding(
+        volume.name(),
+        found.exists(),
+        found.validId(),
+        lost.map(Lost::state).orElse(found.exists() ? found.files() : volume.state()),
+        lost.map(Lost::movedTo).orElse(""),
+        !users.isEmpty(),
+        writers.stream()
+            .filter(
+                one ->
+                    writers.stream()
+                        .anyMatch(other -> !one.equals(other) && conflict(one, other, volume)))
+            .map(VolumeWriter::container)
+            .sorted()
+            .limit(VolumeFinding.MAX_SECOND_WRITERS)
+            .toList());
+  }
+
+  /** A lost volume stays so while a container fills it again, so that no task gets half of it. */
+  private Optional<Lost> lost(ExpectedVolume volume, FoundVolume found, List<User> users)
+      throws IOException {
+    Optional<String> movedTo =
+        found.files() == CopyState.EMPTY ? disk.movedTo(volume.name()) : Optional.empty();
+    CopyState state = volume.stateOf(found, movedTo.isPresent(), hasTask(users));
+    if (state.isLost()) {
+      return Optional.of(
+          new Lost(volume.name(), state, movedTo.orElse(""), volume.state().isLost(), ""));
+    }
+    if (!volume.state().isLost()
+        || (volume.state() == CopyState.MISSING
+            && found.validId().equals(volume.id())
+            && !volume.id().isEmpty())) {
+      return Optional.empty();
+    }
+    return writers(users).stream()
+        .filter(
+            writer ->
+                volume.services().stream().noneMatch(it -> it.name().equals(writer.service())))
+        .findFirst()
+        .map(
+            filler ->
+                new Lost(volume.name(), volume.state(), "another host", true, filler.container()));
+  }
+
+  /** A disk that takes no mark, as when it is full, must not keep a task from its data. */
+  private Optional<FoundVolume> mark(String name, boolean sealed) {
+    try {
+      return Optional.of(disk.mark(name, sealed));
+    } catch (IOException e) {
+      LOG.debug("cannot store the ID of volume {}: {}", name, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  private boolean conflict(VolumeWriter one, VolumeWriter other, ExpectedVolume volume) {
+    return one.conflictsWith(other, volume.sharing(), () -> disk.holdsDatabase(volume.name()));
+  }
+
+  private static boolean hasTask(List<User> users) {
+    return users.stream().anyMatch(user -> !user.task().isEmpty());
+  }
+
+  private Map<String, List<User>> running(List<ExpectedVolume> volumes) {
+    Map<String, List<User>> users =
+        new HashMap<>(
+            volumes.isEmpty()
+                ? Map.of()
+                : engine.volumes().users(volumes.stream().map(ExpectedVolume::name).toList()));
+    users.replaceAll((_, all) -> all.stream().filter(User::running).toList());
+    return users;
+  }
+
+  private List<VolumeWriter> writers(List<User> users) {
+    return users.stream()
+        .filter(User::writable)
+        .flatMap(user -> engine.volumes().writer(user.container()).stream())
+        .map(this::resolved)
+        .toList();
+  }
+
+  private VolumeWriter resolved(VolumeWriter writer) {
+    return new VolumeWriter(
+        writer.container(), writer.labels(), engine.volumes().withDefaults(writer.program()));
+  }
+}

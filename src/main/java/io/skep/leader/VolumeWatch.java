@@ -1,0 +1,202 @@
+package io.skep.leader;
+
+import io.skep.entity.data.DataEvent;
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.Principal;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.VolumeFinding;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.data.RecordUpdates;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestions;
+import io.skep.state.ExpectedVolumes;
+import io.skep.state.LocalData;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import io.skep.state.ViewListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Has the nodes check their local volumes during one term, and records what {@link RecordUpdates}
+ * makes of their answers. A node is asked at intervals, and at once after an event that concerns
+ * its volumes. Thread-safe.
+ */
+final class VolumeWatch implements ViewListener {
+  private static final Principal PRINCIPAL = Principal.system("volume-watch");
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+
+  /** How often a node is asked each tick after an event, as a new volume soon gets its files. */
+  private static final int QUICK_CHECKS = 10;
+
+  /** The check of a node that has begun last; only the thread of {@link #run} replaces it. */
+  private record Check(Thread thread, long startedAt, int quickLeft) {}
+
+  private final Term term;
+  private final AgentQuestions agents;
+  private final Consumer<Throwable> failed;
+  private final Instant leadsSince;
+  private final Thread thread;
+  private final Map<NodeId, Check> checks = new HashMap<>();
+  private final Set<NodeId> changed = ConcurrentHashMap.newKeySet();
+  private volatile boolean ended;
+
+  private VolumeWatch(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
+    this.term = term;
+    this.agents = agents;
+    this.failed = failed;
+    this.leadsSince = term.clock().instant();
+    this.thread = threads().unstarted(this::run);
+  }
+
+  /** Starts the checks, and returns what ends them. */
+  static Runnable lead(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
+    VolumeWatch watch = new VolumeWatch(term, agents, failed);
+    var _ = term.view().listen(watch);
+    watch.thread.start();
+    return () -> {
+      watch.ended = true;
+      term.view().unlisten(watch);
+      LockSupport.unpark(watch.thread);
+    };
+  }
+
+  private Thread.Builder threads() {
+    return Thread.ofVirtual()
+        .name("volume-watch")
+        .uncaughtExceptionHandler((_, why) -> failed.accept(why));
+  }
+
+  @Override
+  public void changed(SwarmView view, List<LoggedEvent> events) {
+    if (!view.shared().localVolumes().byName().isEmpty()) {
+      events.forEach(event -> concerned(view, event).forEach(changed::add));
+      if (!changed.isEmpty()) {
+        LockSupport.unpark(thread);
+      }
+    }
+  }
+
+  private static Stream<NodeId> concerned(SwarmView view, LoggedEvent logged) {
+    LocalData data = new LocalData(view);
+    return switch (logged.recorded().event()) {
+      case TaskEvent.TaskStatusChanged _ ->
+          view.task(new TaskId(logged.id())).map(Versioned::value).stream()
+              .filter(
+                  task ->
+                      view.shared()
+                          .localVolumes()
+                          .namesByService()
+                          .containsKey(OneOff.ownerName(task.serviceName())))
+              .filter(task -> task.status().isWaiting() || task.state().isAfter(TaskState.READY))
+              .flatMap(task -> Stream.ofNullable(task.nodeId()));
+      case NodeEvent.NodeStatusChanged _ -> Stream.of(new NodeId(logged.id()));
+      case DataEvent.OfVolume it -> Stream.of(it.target().host().id());
+      case ServiceEvent.ServiceRemoved _, MoveEvent _, DataEvent _ ->
+          view.nodes().keySet().stream();
+      case ServiceEvent _ ->
+          view.service(new ServiceId(logged.id())).stream()
+              .flatMap(service -> data.of(service.value().name()).stream())
+              .map(record -> data.node(record.host()));
+      default -> Stream.empty();
+    };
+  }
+
+  private void run() {
+    while (!ended) {
+      Set<NodeId> due = new HashSet<>(changed);
+      changed.removeAll(due);
+      SwarmView view = term.view().current();
+      Map<NodeId, List<VolumeRecord>> records = RecordUpdates.byNode(view);
+      checks.keySet().removeIf(node -> !RecordUpdates.canBeAsked(view, node));
+      // A node whose last record has gone is told so once.
+      List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
+      records.forEach((node, its) -> visit(view, node, its, due.contains(node)));
+      try {
+        TimeUnit.NANOSECONDS.sleep(MIN_PAUSE.toNanos());
+      } catch (InterruptedException e) {
+        return;
+      }
+      if (changed.isEmpty()) {
+        LockSupport.parkNanos((checks.isEmpty() ? INTERVAL : TICK).minus(MIN_PAUSE).toNanos());
+      }
+    }
+  }
+
+  private void visit(SwarmView view, NodeId node, List<VolumeRecord> records, boolean isChanged) {
+    Check last = checks.get(node);
+    if (last != null && last.thread().isAlive()) {
+      if (isChanged) {
+        changed.add(node);
+      }
+      return;
+    }
+    boolean isQuick =
+        last != null
+            && last.quickLeft() > 0
+            && records.stream().anyMatch(it -> it.state() == CopyState.EMPTY);
+    if (last == null
+        || isChanged
+        || System.nanoTime() - last.startedAt()
+            >= (isQuick ? TICK : INTERVAL).minus(MIN_PAUSE).toNanos()) {
+      List<ExpectedVolume> expected = new ExpectedVolumes(new LocalData(view)).on(node, records);
+      Thread asking = threads().start(() -> check(node, records, expected, view.index()));
+      int quickLeft = last == null || isChanged ? QUICK_CHECKS : Math.max(0, last.quickLeft() - 1);
+      if (expected.isEmpty()) {
+        checks.remove(node);
+      } else {
+        checks.put(node, new Check(asking, System.nanoTime(), quickLeft));
+      }
+    }
+  }
+
+  /** A node that does not answer, and an event that is refused, are left to the next check. */
+  private void check(
+      NodeId node, List<VolumeRecord> records, List<ExpectedVolume> expected, long index) {
+    Optional<AgentAnswer> answer =
+        agents
+            .ask(node, new AgentQuestion.CheckVolumes(expected), REPLY_TIMEOUT)
+            .toCompletableFuture()
+            .join();
+    if (!ended
+        && answer.orElse(null) instanceof AgentAnswer.VolumesFound(List<VolumeFinding> findings)) {
+      Instant now = term.clock().instant();
+      for (DataEvent event :
+          new RecordUpdates(new LocalData(term.view().current()), node, leadsSince, now)
+              .of(records, findings)) {
+        var _ =
+            term.timed()
+                .data(term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))
+                .toCompletableFuture()
+                .join();
+      }
+    }
+  }
+}
