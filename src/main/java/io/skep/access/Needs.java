@@ -11,6 +11,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,14 @@ public final class Needs {
     AnonymousVolumes.adopted(spec.labels()).stream()
         .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
         .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));
+    if (AnonymousVolumes.areKept(spec.labels())
+        && (old == null
+            || !AnonymousVolumes.areKept(old.labels())
+            || !old.label(StackSpec.NAMESPACE).equals(spec.label(StackSpec.NAMESPACE)))) {
+      references
+          .foreignVolumes(spec)
+          .forEach(name -> actions.add(use(Kind.VOLUME, Map.of("name", name))));
+    }
     for (ClusterMount mount : ClusterMount.of(task)) {
       actions.addAll(VolumeNeeds.toMount(mount, spec.labels(), references));
     }

@@ -123,7 +123,7 @@ final class DeploymentRequests {
   }
 
   private static RequestActions of(RequestContext it, Draft draft) {
-    ViewReferences references = new ViewReferences(draft.view());
+    ViewReferences references = new ViewReferences(draft.view(), it.rights());
     Map<Action, String> needs = DraftNeeds.of(draft, references);
     Function<Action, String> name =
         action -> {

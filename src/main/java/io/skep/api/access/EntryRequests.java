@@ -49,7 +49,7 @@ final class EntryRequests {
     TaskSpec task = Objects.requireNonNull(service.spec().taskTemplate());
     request.replaceQuery(
         request.query().flag("dryRun") ? "dryRun=true" : "version=" + service.revision());
-    ViewReferences references = new ViewReferences(it.view());
+    ViewReferences references = new ViewReferences(it.view(), it.rights());
     String details = run.details().isEmpty() ? "" : " " + run.details();
     return it.on(found)
         .needing(Needs.toEnter(service.spec(), task, found.labels(), false, references))
@@ -78,6 +78,11 @@ final class EntryRequests {
             .map(each -> each.value().spec())
             .orElse(null);
     return verbs.needing(
-        Needs.toEnter(service, task.spec(), labels, isPrivileged, new ViewReferences(it.view())));
+        Needs.toEnter(
+            service,
+            task.spec(),
+            labels,
+            isPrivileged,
+            new ViewReferences(it.view(), it.rights())));
   }
 }

@@ -25,7 +25,7 @@ public final class ServiceAbilities {
   public static List<String> of(SwarmView view, ServiceSpec spec, Rights rights) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
     Predicate<Verb> may = verb -> rights.allow(new Action(verb, Kind.SERVICE, labels));
-    References references = new ViewReferences(view);
+    References references = new ViewReferences(view, rights);
     TaskSpec task = spec.taskTemplate();
     List<String> all = new ArrayList<>();
     if (may.test(Verb.UPDATE)) {

@@ -77,7 +77,7 @@ final class ServiceRequests {
         write.asked().runsToCompletion()
             ? "the same spec, which runs the job again"
             : "the same spec, to store registry credentials or to resume its update";
-    ViewReferences references = new ViewReferences(it.view());
+    ViewReferences references = new ViewReferences(it.view(), it.rights());
     return verbs
         .needing(write.needs(references), references.names(it))
         .changing(changes.isEmpty() ? List.of(same) : changes)

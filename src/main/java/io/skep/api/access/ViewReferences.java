@@ -3,6 +3,7 @@ package io.skep.api.access;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.References;
+import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.secret.ConfigKind;
@@ -10,8 +11,10 @@ import io.skep.api.secret.SecretKind;
 import io.skep.model.Immutable;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
+import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +30,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param used gets their names, by the action that it takes to use them
  */
-record ViewReferences(SwarmView view, Map<Action, Named> used) implements References {
+record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
+    implements References {
   /** The name of an object, and what the client has called it. */
   record Named(String name, String asked) {}
 
-  ViewReferences(SwarmView view) {
-    this(view, new HashMap<>());
+  ViewReferences(SwarmView view, Rights rights) {
+    this(view, rights, new HashMap<>());
   }
 
   @Override
@@ -63,6 +68,20 @@ record ViewReferences(SwarmView view, Map<Action, Named> used) implements Refere
     // Not by their own names: a client may not know the members of a group.
     found.forEach(spec -> note(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
     return found;
+  }
+
+  @Override
+  public List<String> foreignVolumes(ServiceSpec spec) {
+    return new LocalData(view)
+        .inherited(spec).entrySet().stream()
+            .filter(
+                volume ->
+                    Stream.of(Verb.CREATE, Verb.UPDATE)
+                        .noneMatch(
+                            verb ->
+                                rights.allow(new Action(verb, Kind.SERVICE, volume.getValue()))))
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /**

@@ -27,7 +27,7 @@ final class VolumeRequests {
                 .map(Versioned::value)
                 .filter(Volume::listed)
                 .map(Volume::spec));
-    ViewReferences references = new ViewReferences(view);
+    ViewReferences references = new ViewReferences(view, it.rights());
     RequestActions wanted =
         it.onNew(spec.name(), spec.labels())
             .needing(VolumeNeeds.toCreate(spec, references), references.names(it))
