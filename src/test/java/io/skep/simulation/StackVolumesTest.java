@@ -29,14 +29,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What deployments do with volumes. */
 final class StackVolumesTest {
+  private static final String STARTS_EMPTY = "would start with an empty volume";
+
   private final StackBench bench = new StackBench(Seeds.generator(1));
 
   @Test
-  void thePlanSaysThatTheLabelDoesNotProtectAGlobalService() {
+  void thePlanNamesASingleReplicaThatWouldStartEmptyAndAStartFirstOnAVolume() {
     String db =
-        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {mode: global, labels: {io.skep.data.move: never}}}";
-    assertThat(bench.draft(db).warnings()).singleElement().asString().contains("does not protect");
-    assertThat(bench.draft(db.replace("global", "replicated")).warnings()).isEmpty();
+        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {%s}}";
+    String never = "labels: {io.skep.data.move: never}";
+    String startFirst = "update_config: {order: start-first}";
+    assertThat(bench.draft(db.formatted("")).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("s_db " + STARTS_EMPTY);
+    for (String safe :
+        List.of(never, "labels: {io.skep.data.move: 1h}", "replicas: 2", "mode: global")) {
+      assertThat(bench.draft(db.formatted(safe)).warnings()).as(safe).isEmpty();
+    }
+    assertThat(others(bench.draft(db.formatted(startFirst)).warnings()))
+        .singleElement()
+        .asString()
+        .contains("two tasks run the same program on the volume s_data");
+    assertThat(bench.draft(db.formatted(startFirst + ", " + never)).warnings())
+        .singleElement()
+        .asString()
+        .contains("the old task stops first");
+  }
+
+  /** Leaves out the warning that each single replica with a volume and no label gets. */
+  static List<String> others(List<String> warnings) {
+    return warnings.stream().filter(each -> !each.contains(STARTS_EMPTY)).toList();
   }
 
   @Test
@@ -44,7 +67,7 @@ final class StackVolumesTest {
     String db =
         "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}";
     bench.deploy(db);
-    assertThat(bench.draft(CHAIN).warnings())
+    assertThat(others(bench.draft(CHAIN).warnings()))
         .containsExactly("s_db leaves the volume s_data behind on n1; it is not deleted");
     assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).moves().get("s_db"))
         .flatMap(Forecast.Move::leftBehind)
@@ -67,7 +90,7 @@ final class StackVolumesTest {
         .asString()
         .contains("beside s_db", "--prune");
     bench.prunes = true;
-    assertThat(bench.draft(renamed).warnings())
+    assertThat(others(bench.draft(renamed).warnings()))
         .containsExactly("s_pg takes the volume s_data over from s_db, whose tasks stop first");
     assertThat(bench.end(bench.startedFor(0, renamed.replace("web:2", "crash:2"))).state())
         .isEqualTo(DeploymentState.ROLLED_BACK);
@@ -83,12 +106,12 @@ final class StackVolumesTest {
   void aVolumeThatIsSharedAcrossNodesIsNamed() {
     String two =
         StackBench.DATABASE.formatted("a", "web:1") + StackBench.DATABASE.formatted("b", "web:2");
-    assertThat(bench.draft(two).warnings()).isEmpty();
-    assertThat(bench.draft(two.replace("web:2", "web:1")).warnings())
+    assertThat(others(bench.draft(two).warnings())).isEmpty();
+    assertThat(others(bench.draft(two.replace("web:2", "web:1")).warnings()))
         .singleElement()
         .asString()
         .contains("s_a and s_b run the same program on the volume s_data");
-    assertThat(bench.draft(two.replace("==n1", "!=n1")).warnings())
+    assertThat(others(bench.draft(two.replace("==n1", "!=n1")).warnings()))
         .singleElement()
         .asString()
         .contains("s_a and s_b", "each node has its own");
@@ -139,7 +162,7 @@ final class StackVolumesTest {
     assertThat(bench.draft(renamed).problems()).singleElement().asString().contains("--prune");
     Draft backup = bench.draft(renamed.replace("target: /d", "target: /backup"));
     assertThat(backup.problems()).isEmpty();
-    assertThat(backup.warnings()).anyMatch(each -> each.contains("s_data beside s_db"));
+    assertThat(others(backup.warnings())).anyMatch(each -> each.contains("s_data beside s_db"));
   }
 
   /** Under a new name of the stack, a second database opened the volume of the first. */
@@ -154,7 +177,7 @@ final class StackVolumesTest {
         .contains("t_db: it would write to s_data beside s_db; if it replaces");
     Draft backup = bench.draft(other, "one", db.replace("web:1", "slow:1"));
     assertThat(backup.problems()).isEmpty();
-    assertThat(backup.warnings()).singleElement().asString().contains("beside s_db");
+    assertThat(others(backup.warnings())).singleElement().asString().contains("beside s_db");
     bench.remove("db");
     assertThat(bench.draft(other, "one", db.replace("==n1", "!=n3")).problems())
         .singleElement()
@@ -232,8 +255,8 @@ final class StackVolumesTest {
     bench.deploy(db.formatted("db", "web:1"));
     String renamed = db.formatted("pg", "web:1");
     String taken = "s_pg takes the host path /srv over from s_db, whose tasks stop first";
-    assertThat(bench.draft(renamed).warnings()).containsExactly(taken);
-    assertThat(bench.draft(renamed.replace("n1", "n2")).warnings())
+    assertThat(others(bench.draft(renamed).warnings())).containsExactly(taken);
+    assertThat(others(bench.draft(renamed.replace("n1", "n2")).warnings()))
         .containsExactly(taken + "; it may start on another node than n1");
   }
 

@@ -33,6 +33,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.data.DataRisks;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -144,6 +145,8 @@ public final class DryRun {
     }
     json.set("moves", moves());
     json.set("tasks", tasks());
+    DataRisks.warnings(view, after.spec())
+        .forEach(warning -> json.withArrayProperty("warnings").add(warning));
     UpdateStatus status = after.updateStatus();
     if (status != null) {
       json.put("updateStatus", status.state());

@@ -2,6 +2,7 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.output.ApprovalNote;
+import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 
 /** Formats a plan for people. */
@@ -30,6 +31,8 @@ final class PlanText {
             : "not settled",
         plan.path("seconds").asText(),
         plan.path("assumes").asText());
+    plan.path("warnings")
+        .forEach(warning -> out.println("warning: " + PlainText.line(warning.asText())));
     ApprovalNote.print(out, plan);
   }
 

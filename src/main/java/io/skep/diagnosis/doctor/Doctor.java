@@ -89,6 +89,7 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
                     SwarmChecks.of(
                         manager.view(), node.withoutGossip(manager.view()), Instant.now()));
                 checks.addAll(UpgradeChecks.of(manager.view()));
+                checks.addAll(DataChecks.of(manager.view()));
                 checks.addAll(NetworkChecks.ofSubnets(manager.view()));
               }
               checks.addAll(CassandraChecks.of(manager.journal()));

@@ -35,7 +35,7 @@ public record JobRun(
   /** Returns the present run of a job, which the view must have. */
   public static JobRun of(SwarmView view, ServiceId id, Instant now) {
     Service job = view.service(id).orElseThrow().value();
-    ServiceHealth health = ServiceHealth.of(view, id, now);
+    ServiceHealth health = ServiceHealth.ofTasks(view, id, now);
     List<SlotHistory.Entry> entries =
         SlotHistory.of(view, id, task -> task.revision() == job.revision()).stream()
             .flatMap(slot -> slot.tasks().stream())

@@ -2,8 +2,10 @@ package io.skep.diagnosis.verdict;
 
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskStatus;
 import io.skep.state.SwarmView;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +20,27 @@ public record ServiceHealth(
     HealthVerdict verdict, long running, long desired, long completed, Instant until) {
   /** Judges a service, which the view must have. */
   public static ServiceHealth of(SwarmView view, ServiceId id, Instant now) {
+    ServiceHealth tasks = ofTasks(view, id, now);
+    List<DataFault> faults = DataFault.of(view, view.service(id).orElseThrow().value().name());
+    if (faults.isEmpty()) {
+      return tasks;
+    }
+    HealthVerdict was = tasks.verdict();
+    DataFault worst = faults.getFirst();
+    HealthVerdict verdict =
+        new HealthVerdict(
+            was.state() == HealthVerdict.State.FAILING ? was.state() : HealthVerdict.State.DEGRADED,
+            worst.code(),
+            worst.reason()
+                + (faults.size() > 1 ? " (and " + (faults.size() - 1) + " more)" : "")
+                + (was.reason().contains(TaskStatus.AWAITS_DATA) ? "" : "; " + was.reason()),
+            was.task());
+    return new ServiceHealth(
+        verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.until());
+  }
+
+  /** Judges a service by its tasks alone, whatever has happened to its data before. */
+  public static ServiceHealth ofTasks(SwarmView view, ServiceId id, Instant now) {
     return new ServiceJudge(view, id, now).judge();
   }
 

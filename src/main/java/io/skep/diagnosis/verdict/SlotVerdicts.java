@@ -7,6 +7,7 @@ import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Placement;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Restarts;
@@ -103,7 +104,9 @@ final class SlotVerdicts {
     if (task.lacksNode()) {
       return of(slot, Phase.UNPLACEABLE, current, () -> unplaceable(slot));
     }
-    if (task.isRunnable() && task.status().lacksData()) {
+    if (task.isRunnable()
+        && (task.status().lacksData()
+            || String.valueOf(task.status().err()).startsWith(TaskStatus.AWAITS_WRITER))) {
       return of(slot, Phase.STUCK, current, () -> "is " + task.status().err());
     }
     return FailureSeries.of(view, service, slot)

@@ -5,23 +5,25 @@ import io.skep.audit.history.LastRolledOut;
 import io.skep.audit.history.RepeatedSpecs;
 import io.skep.audit.undo.References;
 import io.skep.diagnosis.verdict.ConstraintMatches;
+import io.skep.diagnosis.verdict.DataFault;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DataPolicy;
-import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.Eligibility;
+import io.skep.orchestrator.data.DataRepairs;
 import io.skep.state.CanaryProgress;
 import io.skep.state.Slot;
 import io.skep.state.SlotHistory;
@@ -43,6 +45,17 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
     TaskId told = verdict.task();
     Task task = inquiry.task(told).orElse(null);
     return switch (verdict.code()) {
+      case DataFault.MISSING, DataFault.SECOND_WRITER, DataFault.LEFT ->
+          Stream.concat(
+                  verdict.code().equals(DataFault.MISSING)
+                      ? Stream.empty()
+                      : of(ServiceHealth.ofTasks(inquiry.view(), id, inquiry.now()).verdict())
+                          .stream(),
+                  DataFault.of(inquiry.view(), name).stream()
+                      .limit(1)
+                      .flatMap(fault -> fault.next().stream()))
+              .distinct()
+              .toList();
       case "canaries" ->
           CanaryProgress.of(inquiry.view(), id).filter(CanaryProgress::isReady).isPresent()
               ? List.of(
@@ -105,10 +118,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                   "skep explain "
                       + DisplayNames.brief(taskId.value())
                       + "  # shows what each node lacks"),
-              (task.status().isWaiting()
-                      ? NodeRemedies.ofFirst(inquiry, last.stream())
-                          .orElseGet(() -> ofLostHome(task))
-                      : withRoom(task, last))
+              (task.status().isWaiting() ? ofAbsentHome(task, last) : withRoom(task, last))
                   .stream())
           .toList();
     }
@@ -117,7 +127,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
     }
     return ofNode(task)
         .or(() -> ofUnkillable(task))
-        .or(() -> ofReplacedHome(task))
+        .or(() -> ofLostVolume(task))
         .or(
             () ->
                 task.volumes().stream()
@@ -134,27 +144,33 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     service().hasPaused()));
   }
 
-  /** The host with the data is not in the swarm. The remedy that keeps them comes last. */
-  private List<String> ofLostHome(Task task) {
-    return inquiry.view().shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
-        .findFirst()
-        .filter(home -> NodeRemedies.hasLeft(inquiry.view(), home))
-        .map(
-            home ->
-                home.isNamed()
-                    ? List.of(NodeRemedies.join(home.hostname()))
-                    : List.of(giveUpData(), NodeRemedies.join(home.hostname())))
-        .orElse(List.of());
+  /** The task waits for the node with its data. The remedies that keep them come last. */
+  private List<String> ofAbsentHome(Task task, Optional<NodeId> last) {
+    List<String> next = new ArrayList<>();
+    Optional<SlotData.Home> home = DataRepairs.awaitedHome(inquiry.view(), task);
+    home.filter(it -> !it.isNamed()).ifPresent(_ -> next.add(giveUpData(task)));
+    NodeRemedies.ofFirst(inquiry, last.stream())
+        .or(
+            () ->
+                home.filter(it -> NodeRemedies.hasLeft(inquiry.view(), it))
+                    .map(it -> List.of(NodeRemedies.join(it.hostname()))))
+        .ifPresent(next::addAll);
+    if (home.filter(it -> !it.isNamed()).isPresent()
+        && inquiry.view().dataPolicy(service().spec()) instanceof DataPolicy.After) {
+      next.add(1, DataFault.stopCountdown(service().name()));
+    }
+    return next;
   }
 
-  private Optional<List<String>> ofReplacedHome(Task task) {
-    return Optional.of(List.of(giveUpData()))
-        .filter(_ -> String.valueOf(task.status().err()).startsWith(TaskStatus.AWAITS_DATA));
+  private Optional<List<String>> ofLostVolume(Task task) {
+    return Optional.of(List.of(giveUpData(task))).filter(_ -> task.status().lacksData());
   }
 
-  private String giveUpData() {
-    return "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
-        .formatted(DataPolicy.LABEL, service().name());
+  private String giveUpData(Task task) {
+    return inquiry.view().allows(Feature.VOLUME_RECORDS)
+        ? DataFault.startEmpty(task.slotName())
+        : "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
+            .formatted(DataPolicy.LABEL, service().name());
   }
 
   private Optional<List<String>> ofUnkillable(Task task) {

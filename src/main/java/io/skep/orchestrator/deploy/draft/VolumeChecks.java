@@ -14,6 +14,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
+import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.SwarmView;
 import java.util.Arrays;
@@ -58,21 +59,10 @@ record VolumeChecks(
         .distinct()
         .forEach(this::shared);
     steps.forEach(this::canaries);
-    steps.forEach(this::unprotected);
-  }
-
-  /**
-   * Only slots have homes, so nothing notices that a node of a global service has lost its disk.
-   */
-  private void unprotected(ServiceStep step) {
-    ServiceStep.Version to = step.to();
-    if (to != null
-        && to.spec().isGlobal()
-        && to.spec().label(DataPolicy.LABEL).filter("never"::equals).isPresent()) {
-      warnings.add(
-          "%s: %s=never does not protect a global service, which starts with empty volumes on a reinstalled host"
-              .formatted(step.name(), DataPolicy.LABEL));
-    }
+    steps.stream()
+        .filter(ServiceStep::changes)
+        .flatMap(step -> Stream.ofNullable(step.to()))
+        .forEach(to -> warnings.addAll(DataRisks.warnings(view, to.spec())));
   }
 
   /** A canary runs beside the old task of its slot, and only the homes show an image's volumes. */

@@ -1,0 +1,45 @@
+package io.skep.diagnosis.doctor;
+
+import io.skep.diagnosis.verdict.DataFault;
+import io.skep.orchestrator.data.DataRisks;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks the local volumes of services. */
+final class DataChecks {
+  private static final int MAX_NAMES = 20;
+
+  private DataChecks() {}
+
+  static List<Check> of(SwarmView view) {
+    List<Check> checks = new ArrayList<>();
+    List<String> names = view.serviceNames().keySet().stream().sorted().toList();
+    names.stream()
+        .flatMap(name -> DataFault.of(view, name).stream().limit(1))
+        .limit(MAX_NAMES)
+        .forEach(
+            fault ->
+                checks.add(
+                    Check.warning(
+                        "data",
+                        "%s. See \"skep why %s\"."
+                            .formatted(fault.reason(), fault.user().service()))));
+    List<String> exposed =
+        names.stream()
+            .filter(
+                name ->
+                    DataRisks.wouldStartEmpty(
+                        view, new LocalData(view).service(name).orElseThrow().spec()))
+            .toList();
+    if (!exposed.isEmpty()) {
+      checks.add(
+          Check.warning(
+              "data",
+              DataRisks.startsEmpty(
+                  view, (exposed.size() > 1 ? "Each of " : "") + String.join(", ", exposed))));
+    }
+    return checks;
+  }
+}

@@ -1,0 +1,149 @@
+package io.skep.diagnosis.verdict;
+
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.spec.DataPolicy;
+import io.skep.orchestrator.data.DataRepairs;
+import io.skep.orchestrator.data.RecordUpdates;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What has happened to the data of a service, and keeps it from being healthy until somebody mends
+ * or accepts it.
+ *
+ * @param code that of the service's verdict
+ * @param next the commands that mend or accept it; the one that keeps most data comes last
+ */
+public record DataFault(
+    String code, VolumeRecord volume, VolumeUser user, String reason, List<String> next) {
+  public static final String MISSING = "data-missing";
+  public static final String SECOND_WRITER = "second-writer";
+  public static final String LEFT = "data-left";
+
+  private static final List<String> WORST_FIRST = List.of(MISSING, SECOND_WRITER, LEFT);
+
+  /** Returns the faults of a service, the worst first. */
+  public static List<DataFault> of(SwarmView view, String service) {
+    LocalData data = new LocalData(view);
+    return data.of(service).stream()
+        .flatMap(
+            record ->
+                record.users().stream()
+                    .filter(user -> user.service().equals(service))
+                    .flatMap(user -> of(data, record, user).stream()))
+        .sorted(Comparator.comparingInt(fault -> WORST_FIRST.indexOf(fault.code())))
+        .toList();
+  }
+
+  /** Returns the worst fault that a volume means for one of its users. */
+  public static Optional<DataFault> of(LocalData data, VolumeRecord record, VolumeUser user) {
+    List<String> writers = record.content().secondWriters();
+    if (!record.state().isLost() && writers.isEmpty() && user.loss() == VolumeUser.Loss.NONE) {
+      return Optional.empty();
+    }
+    String volume = "volume %s on %s".formatted(record.name(), record.host().hostname());
+    boolean isNeeded = data.wants(user) && data.isCurrent(record, user);
+    if (isNeeded && record.state().isLost()) {
+      return Optional.of(lost(data, record, user, volume));
+    }
+    if (isNeeded && !writers.isEmpty()) {
+      return Optional.of(
+          new DataFault(
+              SECOND_WRITER,
+              record,
+              user,
+              "%s run the same program on %s, which can ruin its files"
+                  .formatted(String.join(" and ", writers), volume),
+              List.of(
+                  "docker service update --label-add %s=true %s  # only if they are meant to share it"
+                      .formatted(DataPolicy.SHARE_LABEL, user.service()),
+                  "docker stop CONTAINER  # on %s, for the one that should not run"
+                      .formatted(record.host().hostname()))));
+    }
+    if (!data.hasOpenLoss(record, user)) {
+      return Optional.empty();
+    }
+    String reason =
+        switch (user.loss()) {
+          case LEFT, NONE ->
+              "%s has started without its data: %s %s"
+                  .formatted(
+                      user.slotName(),
+                      volume,
+                      record.state().isLost()
+                          ? "had them, and " + record.state().words(record.content().movedTo())
+                          : "has them");
+          case STARTED_EMPTY ->
+              "%s has lost its data: %s was lost, and it has started with an empty one"
+                  .formatted(user.slotName(), volume);
+          case REVERTED ->
+              "%s has lost recent data: an earlier %s is back, and hides the one that it has used since"
+                  .formatted(user.slotName(), volume);
+        };
+    String accept = "skep data accept " + user.service() + "  # goes on without those data";
+    return Optional.of(
+        new DataFault(
+            LEFT,
+            record,
+            user,
+            reason,
+            Stream.concat(Stream.of(accept), goBack(data, user)).toList()));
+  }
+
+  private static DataFault lost(
+      LocalData data, VolumeRecord record, VolumeUser user, String volume) {
+    List<String> next = new ArrayList<>(List.of(startEmpty(user.slotName())));
+    goBack(data, user).forEach(next::add);
+    String reason =
+        "%s lacks its data: %s %s"
+            .formatted(user.slotName(), volume, record.state().words(record.content().movedTo()));
+    if (record.state() == CopyState.MOVED) {
+      next.add(
+          "skep data return %s --to %s".formatted(user.slotName(), record.content().movedTo()));
+    } else if (record.state() == CopyState.MISSING) {
+      next.add(
+          "systemctl restart docker  # on %s, once the disk with the volume is mounted"
+              .formatted(record.host().hostname()));
+    }
+    Optional<Instant> end =
+        RecordUpdates.givenUpAt(data, record, Instant.MIN).filter(_ -> !record.state().isDeleted());
+    end.ifPresent(_ -> next.add(stopCountdown(user.service())));
+    return new DataFault(
+        MISSING,
+        record,
+        user,
+        reason
+            + end.map(
+                    at -> "; it starts with an empty one at " + at.truncatedTo(ChronoUnit.SECONDS))
+                .orElse(""),
+        next);
+  }
+
+  private static Stream<String> goBack(LocalData data, VolumeUser user) {
+    return DataRepairs.olderCopies(data, user.service(), user.slot()).stream()
+        .limit(1)
+        .map(_ -> "skep data return " + user.slotName() + "  # goes back to an older copy");
+  }
+
+  /** Returns the command that lets a waiting slot start without its data. */
+  public static String startEmpty(String slot) {
+    return "skep data start-empty "
+        + slot
+        + "  # only if the data are lost: starts with an empty volume, into which you restore a backup";
+  }
+
+  /** Returns the command that makes a service wait for its data without a time limit. */
+  public static String stopCountdown(String service) {
+    return "docker service update --detach --label-add %s=never %s  # stops the countdown"
+        .formatted(DataPolicy.LABEL, service);
+  }
+}

@@ -1,0 +1,308 @@
+package io.skep.orchestrator.data;
+
+import io.skep.entity.data.DataEvent;
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.DataHost;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.orchestrator.move.DataGroup;
+import io.skep.scheduler.MoveTargets;
+import io.skep.state.LocalData;
+import io.skep.state.Moves;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Plans the commands by which an operator decides what becomes of a service's data. */
+public record DataRepairs(LocalData data, Service service) {
+  /**
+   * What a command would do.
+   *
+   * @param effects in sentences, with what would be lost
+   * @param refusal why it cannot be done; empty if it can
+   */
+  public record Plan(List<DataEvent> events, List<String> effects, String refusal) {
+    static Plan refused(String why) {
+      return new Plan(List.of(), List.of(), why);
+    }
+  }
+
+  /** Returns the home for whose node the scheduler holds a task back. */
+  public static Optional<SlotData.Home> awaitedHome(SwarmView view, Task task) {
+    return view.shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
+        .findFirst()
+        .filter(
+            home ->
+                task.lacksNode()
+                    && String.valueOf(task.status().err())
+                        .startsWith("waiting for " + home.hostname() + " ("));
+  }
+
+  /** Returns the copies with files that a slot has used, and does not use now; the latest first. */
+  public static List<VolumeRecord> olderCopies(LocalData data, String service, long slot) {
+    return data.of(service).stream()
+        .filter(
+            record ->
+                record.state().needsProtection()
+                    && !record.state().isLost()
+                    && slot != VolumeUser.GLOBAL)
+        .filter(
+            record ->
+                users(record, service, slot)
+                    .anyMatch(user -> data.wants(user) && !data.isCurrent(record, user)))
+        .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())
+        .toList();
+  }
+
+  private static Stream<VolumeUser> users(
+      VolumeRecord record, String service, @Nullable Long slot) {
+    return record.users().stream()
+        .filter(user -> user.service().equals(service) && (slot == null || user.slot() == slot));
+  }
+
+  private List<VolumeRecord> current(@Nullable Long slot) {
+    return data.of(service.name()).stream()
+        .filter(
+            record -> users(record, service.name(), slot).anyMatch(data.needing(record)::contains))
+        .toList();
+  }
+
+  private List<Task> tasks() {
+    SwarmView view = data.view();
+    return view.tasksOf(view.serviceNamed(service.name()).orElseThrow()).stream()
+        .sorted()
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(Task::isRunnable)
+        .toList();
+  }
+
+  private String name(@Nullable Long slot) {
+    return slot == null || slot == 0 ? service.name() : service.name() + "." + slot;
+  }
+
+  /**
+   * Plans to let slots start without the data that they wait for.
+   *
+   * @param slot null for all that wait
+   */
+  public Plan startEmpty(@Nullable Long slot) {
+    List<DataEvent> events = new ArrayList<>();
+    List<String> effects = new ArrayList<>();
+    for (VolumeRecord record : current(slot)) {
+      if (record.state().isLost()) {
+        events.add(new DataEvent.VolumeGivenUp(DataEvent.Target.of(record, record.host()), true));
+        effects.add(
+            "%s starts with an empty volume %s on %s. The one with its data %s."
+                .formatted(
+                    names(data.needing(record)),
+                    record.name(),
+                    record.host().hostname(),
+                    record.state().words(record.content().movedTo())));
+      }
+    }
+    List<Task> tasks = tasks();
+    for (Task task : tasks) {
+      SlotData.Home home = awaitedHome(data.view(), task).orElse(null);
+      if (home != null
+          && (slot == null || slot == task.slot())
+          && tasks.stream()
+              .noneMatch(other -> other.slot() == task.slot() && other.nodeId() != null)
+          && Moves.destination(data.view(), task).isEmpty()) {
+        events.add(new DataEvent.SlotReleased(service.name(), task.slot()));
+        effects.add(
+            "%s starts on any node that suits it, without its data on %s. Those stay there as an old copy."
+                .formatted(task.slotName(), home.hostname()));
+      }
+    }
+    return events.isEmpty()
+        ? Plan.refused(name(slot) + " does not wait for its data; see skep why " + service.name())
+        : new Plan(events, effects, "");
+  }
+
+  /** Plans to accept the losses of the service. With none, the plan does nothing. */
+  public Plan accept() {
+    if (current(null).stream().anyMatch(record -> record.state().isLost())) {
+      return Plan.refused(service.name() + " still lacks its data; see skep why " + service.name());
+    }
+    List<String> effects = new ArrayList<>();
+    for (VolumeRecord record : data.of(service.name())) {
+      users(record, service.name(), null)
+          .filter(user -> data.hasOpenLoss(record, user))
+          .forEach(
+              user ->
+                  effects.add(
+                      (user.loss() == VolumeUser.Loss.LEFT
+                              ? "%s goes on without the data in volume %s on %s. A prune may then remove that copy."
+                              : "%s goes on without the data that volume %s on %s has lost.")
+                          .formatted(user.slotName(), record.name(), record.host().hostname())));
+    }
+    return new Plan(
+        effects.isEmpty() ? List.of() : List.of(new DataEvent.LossAccepted(service.name())),
+        effects,
+        "");
+  }
+
+  /**
+   * Plans to return a slot, and those that share its volumes, to older copies on one node. The
+   * plan's one event lacks what the node sets aside.
+   *
+   * @param asked null if the service has one slot with data
+   * @param to null if the copies are on one node. It may name a node whose copy has no record.
+   */
+  public Plan goBack(@Nullable Long asked, @Nullable NodeId to) {
+    List<Long> slots =
+        data.of(service.name()).stream()
+            .flatMap(record -> users(record, service.name(), asked))
+            .map(VolumeUser::slot)
+            .filter(it -> it != VolumeUser.GLOBAL)
+            .distinct()
+            .sorted()
+            .toList();
+    if (slots.size() != 1) {
+      return Plan.refused(
+          slots.isEmpty()
+              ? name(asked) + " has no older copy of its data"
+              : "%s has several slots with data; name one, such as %s"
+                  .formatted(service.name(), name(slots.getFirst())));
+    }
+    long slot = slots.getFirst();
+    List<VolumeRecord> copies = olderCopies(data, service.name(), slot);
+    List<VolumeRecord> left =
+        copies.stream()
+            .filter(
+                it -> users(it, service.name(), slot).anyMatch(user -> data.hasOpenLoss(it, user)))
+            .toList();
+    List<NodeId> nodes =
+        to != null
+            ? List.of(to)
+            : (left.isEmpty() ? copies : left)
+                .stream().map(it -> data.node(it.host())).distinct().toList();
+    if (nodes.size() != 1) {
+      return Plan.refused(
+          nodes.isEmpty()
+              ? name(slot) + " has no older copy of its data"
+              : "%s has copies on %s; choose one with --to"
+                  .formatted(
+                      name(slot),
+                      copies.stream()
+                          .map(it -> it.host().hostname())
+                          .distinct()
+                          .sorted()
+                          .collect(Collectors.joining(" and "))));
+    }
+    return goBack(
+        slot,
+        nodes.getFirst(),
+        copies.stream().filter(it -> data.node(it.host()).equals(nodes.getFirst())).toList());
+  }
+
+  private Plan goBack(long slot, NodeId node, List<VolumeRecord> copies) {
+    if (data.view().node(node).isEmpty()) {
+      return Plan.refused(
+          copies.getFirst().host().hostname()
+              + ", which has the copy, is not in the swarm; let it join again");
+    }
+    DataHost host = data.host(node);
+    List<VolumeRecord> current = current(slot);
+    List<VolumeUser> together =
+        current.stream().flatMap(record -> data.needing(record).stream()).toList();
+    Map<String, VolumeRecord> latest = new TreeMap<>();
+    (copies.isEmpty()
+            ? current.stream().filter(it -> !data.node(it.host()).equals(node)).toList()
+            : copies)
+        .forEach(copy -> latest.putIfAbsent(copy.mountedName(), copy));
+    List<DataEvent.Returned> volumes = new ArrayList<>();
+    latest.forEach(
+        (name, copy) ->
+            copy.users().stream()
+                .filter(user -> user.slot() != VolumeUser.GLOBAL)
+                .filter(
+                    user ->
+                        (user.service().equals(service.name()) && user.slot() == slot)
+                            || together.stream().anyMatch(user::sameAs))
+                .forEach(
+                    user ->
+                        volumes.add(
+                            new DataEvent.Returned(
+                                user.with(VolumeUser.Loss.NONE), name, copy.name()))));
+    Optional<String> obstacle =
+        volumes.isEmpty() ? Optional.of("it has no older copy") : obstacle(node, volumes, current);
+    if (obstacle.isPresent()) {
+      return Plan.refused(
+          "%s cannot return to %s: %s".formatted(name(slot), host.hostname(), obstacle.get()));
+    }
+    List<String> effects = new ArrayList<>();
+    effects.add(
+        "%s restarts on %s with %s."
+            .formatted(
+                names(volumes.stream().map(DataEvent.Returned::user).toList()),
+                host.hostname(),
+                latest.values().stream()
+                    .map(it -> "volume " + it.name())
+                    .collect(Collectors.joining(" and "))));
+    for (VolumeRecord record : current) {
+      if (!record.state().isLost()
+          && (latest.containsKey(record.name()) || !data.node(record.host()).equals(node))) {
+        effects.add(
+            "It loses what it has written to volume %s on %s. That stays there as an old copy."
+                .formatted(record.name(), record.host().hostname()));
+      }
+    }
+    return new Plan(List.of(new DataEvent.SlotsReturned(host, volumes, Map.of())), effects, "");
+  }
+
+  private Optional<String> obstacle(
+      NodeId node, List<DataEvent.Returned> volumes, List<VolumeRecord> current) {
+    Moves moves = data.view().shared().moves();
+    if (current.stream().anyMatch(it -> moves.claiming(data.node(it.host()), it.name()).isPresent())
+        || volumes.stream().anyMatch(it -> moves.claiming(node, it.volume()).isPresent())) {
+      return Optional.of("a move of its volumes is under way; see skep data ls");
+    }
+    for (DataEvent.Returned each : volumes) {
+      Optional<VolumeUser> other =
+          data.find(node, each.volume()).filter(_ -> !each.copy().equals(each.volume())).stream()
+              .flatMap(record -> data.needing(record).stream())
+              .filter(user -> volumes.stream().noneMatch(it -> it.user().sameAs(user)))
+              .findFirst();
+      if (other.isPresent()) {
+        return Optional.of(
+            "%s has its own volume %s there".formatted(other.get().slotName(), each.volume()));
+      }
+    }
+    List<MoveSpec.Use> uses =
+        volumes.stream()
+            .map(
+                it ->
+                    new MoveSpec.Use(
+                        it.user().service(), it.user().slot(), it.user().source(), it.volume()))
+            .toList();
+    // Without their tasks, only the node's state and the constraints count, as a full node may free
+    // room.
+    return new MoveTargets(data.view())
+        .refusal(
+            node,
+            DataGroup.movers(data.view(), uses).stream()
+                .map(it -> new MoveTargets.Mover(it.name(), it.group(), null))
+                .toList());
+  }
+
+  private static String names(List<VolumeUser> users) {
+    return users.stream()
+        .map(VolumeUser::slotName)
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,70 @@
+package io.skep.orchestrator.data;
+
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.UpdateOrder;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Names what a spec leaves to chance about its data, for plans and {@code skep doctor}. */
+public final class DataRisks {
+  private DataRisks() {}
+
+  /** Whether a service has one replica, with a local volume that a mere default lets it leave. */
+  public static boolean wouldStartEmpty(SwarmView view, ServiceSpec spec) {
+    return spec.replicas().filter(count -> count == 1).isPresent()
+        && !volumes(view, spec).isEmpty()
+        && DataPolicy.declared(spec).isEmpty()
+        && view.dataPolicy(spec) instanceof DataPolicy.After;
+  }
+
+  /** Returns the sentence about the services for which {@link #wouldStartEmpty} holds. */
+  public static String startsEmpty(SwarmView view, String services) {
+    return "%s would start with an empty volume if its node is drained, or down for %s; label it %s=never, or set that for the swarm with: skep data policy never"
+        .formatted(services, view.defaultDataPolicy().text(), DataPolicy.LABEL);
+  }
+
+  /** Returns the warnings of a plan that creates a service or changes it. */
+  public static List<String> warnings(SwarmView view, ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>();
+    if (wouldStartEmpty(view, spec)) {
+      warnings.add(startsEmpty(view, String.valueOf(spec.name())));
+    }
+    boolean startsFirst =
+        Stream.of(spec.updateConfig(), spec.rollbackConfig())
+            .anyMatch(it -> it != null && UpdateOrder.START_FIRST.is(it.order()));
+    List<String> volumes = volumes(view, spec);
+    if (startsFirst && !volumes.isEmpty() && !DataPolicy.shares(spec) && !spec.runsToCompletion()) {
+      warnings.add(
+          DataPolicy.isChosenNever(spec, view.defaultDataPolicy())
+              ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
+                  .formatted(spec.name(), volumes.getFirst(), DataPolicy.LABEL)
+              : "%s: with start-first, two tasks run the same program on the volume %s; a database would ruin its files, so use stop-first for one"
+                  .formatted(spec.name(), volumes.getFirst()));
+    }
+    return warnings;
+  }
+
+  /** Only the records show the volumes that an image declares. */
+  private static List<String> volumes(SwarmView view, ServiceSpec spec) {
+    TaskSpec task = spec.taskTemplate();
+    Stream<String> kept =
+        new LocalData(view)
+            .of(String.valueOf(spec.name())).stream()
+                .filter(_ -> AnonymousVolumes.areKept(spec.labels()))
+                .filter(
+                    record ->
+                        record.users().stream()
+                            .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
+                .map(VolumeRecord::mountedName);
+    return Stream.concat(task == null ? Stream.empty() : LocalVolumes.of(task).stream(), kept)
+        .toList();
+  }
+}
