@@ -10,6 +10,7 @@ import io.skep.api.audit.AuditRoutes;
 import io.skep.api.audit.ProofRoutes;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.backup.BackupRoute;
+import io.skep.api.data.SocketGate;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskStatistics;
@@ -27,6 +28,7 @@ import io.skep.api.network.ContainerNetworkIds;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.api.proxy.LocalVolumeRequests;
 import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
@@ -289,19 +291,24 @@ public final class Daemon implements AutoCloseable {
         Release.CURRENT.version(),
         Clock.systemUTC());
     NetworkRoutes.add(routes, engineProxy, host);
-    new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes);
+    SocketGate volumes = new SocketGate(engineProxy, host::data);
+    new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes, volumes::removing);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     routes.get("/containers/{id}/json", sockets.showing(ids.inspection()));
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
-    attachable.addTo(routes);
+    routes.post("/containers/{id}/start", volumes.starting(attachable::start));
+    routes.post(
+        "/containers/{id}/restart", volumes.starting(new LocalVolumeRequests(engineProxy)::answer));
     DowngradedRoutes.add(
         routes,
         engineProxy,
         listing -> sockets.showing(ids.translating(listing)),
         creation ->
-            options.engineIsLocal()
-                ? sockets.passingOn(attachable.attaching(creation))
-                : attachable.attaching(creation));
+            volumes.creating(
+                options.engineIsLocal()
+                    ? sockets.passingOn(attachable.attaching(creation))
+                    : attachable.attaching(creation)),
+        volumes::spared);
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
     ClientSight sight =
         new ClientSight(

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +50,12 @@ final class SdkWireTest {
             engine.address(),
             (routes, local) -> {
               NetworkRoutes.add(routes, local, world);
-              DowngradedRoutes.add(routes, local, list -> list, create -> create);
+              DowngradedRoutes.add(
+                  routes,
+                  local,
+                  list -> list,
+                  create -> create,
+                  () -> CompletableFuture.completedStage(Set.of()));
               SwarmApi.addTo(routes, local, world, Duration.ofHours(24));
             });
     client = facade.client();

@@ -15,7 +15,6 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
-import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
@@ -54,16 +53,13 @@ public final class AttachableContainers {
     this.gate = new Gate(lifecycle);
   }
 
-  /** Adds the route that starts a container. */
-  public void addTo(Router.Builder routes) {
-    routes.post(
-        "/containers/{id}/start",
-        request ->
-            lifecycle
-                .attachments()
-                .map(ours -> ours.starting(request.variable("id")))
-                .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenCompose(prepared -> local.answer(request)));
+  /** Handles {@code POST /containers/{id}/start}. */
+  public CompletionStage<ApiResponse> start(ApiRequest request) {
+    return lifecycle
+        .attachments()
+        .map(ours -> ours.starting(request.variable("id")))
+        .orElseGet(() -> CompletableFuture.completedFuture(null))
+        .thenCompose(prepared -> local.answer(request));
   }
 
   /** Wraps the handler of {@code POST /containers/create}. */

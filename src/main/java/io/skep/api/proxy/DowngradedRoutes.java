@@ -2,6 +2,9 @@ package io.skep.api.proxy;
 
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -24,16 +27,18 @@ public final class DowngradedRoutes {
    *
    * @param listing wraps the handler that lists containers
    * @param creating wraps the handler that creates containers
+   * @param spared gives the volumes that a prune must pass over
    */
   public static void add(
       Router.Builder routes,
       EngineProxy engineProxy,
       UnaryOperator<Handler> listing,
-      UnaryOperator<Handler> creating) {
+      UnaryOperator<Handler> creating,
+      Supplier<CompletionStage<Set<String>>> spared) {
     routes
         .get("/containers/json", listing.apply(new ContainerList(engineProxy)))
         .get("/system/df", new DiskUsage(engineProxy))
-        .post("/volumes/prune", new VolumePruning(engineProxy))
+        .post("/volumes/prune", new VolumePruning(engineProxy, spared))
         .post("/networks/create", new NetworkCreation(engineProxy))
         .post("/containers/create", creating.apply(new ContainerCreation(engineProxy)));
   }

@@ -73,9 +73,8 @@ public final class EngineClient {
         answer,
         () -> {
           Duplex engine = open();
-          long limit =
-              path.contains("size=") || path.contains("/start") ? SLOW_SECONDS : DEADLINE_SECONDS;
-          CompletionStage<Answer> bounded = answer.orTimeout(limit, TimeUnit.SECONDS);
+          CompletionStage<Answer> bounded =
+              answer.orTimeout(timeoutSeconds(method, path), TimeUnit.SECONDS);
           bounded.whenComplete((done, failure) -> engine.close());
           answer.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));
         });
@@ -182,5 +181,17 @@ public final class EngineClient {
                 result.completeExceptionally(failed);
               }
             });
+  }
+
+  /** A restart waits as long as its container may take to stop; sizes and removals walk files. */
+  private static long timeoutSeconds(String method, String path) {
+    if (path.contains("/restart")) {
+      return TimeUnit.DAYS.toSeconds(1);
+    }
+    boolean walksFiles =
+        path.contains("size=")
+            || path.contains("/system/df")
+            || (method.equals("DELETE") && path.contains("/volumes/"));
+    return walksFiles || path.contains("/start") ? SLOW_SECONDS : DEADLINE_SECONDS;
   }
 }

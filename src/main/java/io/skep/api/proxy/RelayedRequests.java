@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /** Forwards complete requests to the engine and converts its responses. */
-final class RelayedRequests {
+public final class RelayedRequests {
 
   /** Headers that concern only one connection, or that are computed again from the body. */
   private static final Set<String> OF_THE_CONNECTION =
@@ -43,7 +43,7 @@ final class RelayedRequests {
   }
 
   /** Converts the engine's response. */
-  static ApiResponse answer(EngineClient.Answer answer) {
+  public static ApiResponse answer(EngineClient.Answer answer) {
     return new ApiResponse(
         answer.head().status(),
         answer.head().headers().value("Content-Type"),

@@ -19,11 +19,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Prunes volumes. Since API 1.42, named volumes are kept unless {@code all} is set. Older engines
- * would remove them, so on those the anonymous volumes are removed one by one.
+ * Prunes volumes. Since API 1.42, named volumes are kept unless {@code all} is set. The volumes are
+ * removed one by one if the engine is older than that, or if services need some of its volumes.
  */
 final class VolumePruning implements Handler {
 
@@ -37,15 +38,26 @@ final class VolumePruning implements Handler {
 
   private final EngineProxy engineProxy;
 
-  VolumePruning(EngineProxy engineProxy) {
+  private final Supplier<CompletionStage<Set<String>>> spared;
+
+  VolumePruning(EngineProxy engineProxy, Supplier<CompletionStage<Set<String>>> spared) {
     this.engineProxy = engineProxy;
+    this.spared = spared;
   }
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    return engineProxy
-        .lacks(request.version(), NAMED_ARE_SPARED)
-        .thenCompose(lacks -> lacks ? lowered(request) : passed(request, request.rawQuery()));
+    return spared
+        .get()
+        .thenCompose(
+            needed ->
+                engineProxy
+                    .lacks(request.version(), NAMED_ARE_SPARED)
+                    .thenCompose(
+                        lacks ->
+                            lacks || !needed.isEmpty()
+                                ? prune(request, lacks, needed)
+                                : passed(request, request.rawQuery())));
   }
 
   private CompletionStage<ApiResponse> passed(ApiRequest request, String query) {
@@ -53,14 +65,19 @@ final class VolumePruning implements Handler {
         .thenApply(RelayedRequests::answer);
   }
 
-  private CompletionStage<ApiResponse> lowered(ApiRequest request) {
+  private CompletionStage<ApiResponse> prune(
+      ApiRequest request, boolean engineLacksAll, Set<String> needed) {
     Map<String, List<String>> filters = new HashMap<>(request.filters(400));
     List<String> all = filters.remove("all");
-    if (all != null && TRUE.containsAll(all)) {
-      return passed(request, filterQuery(filters));
-    }
-    if (!Set.of("label", "label!").containsAll(filters.keySet())) {
-      return passed(request, filterQuery(filters));
+    boolean named =
+        engineProxy.meantBy(request).compareTo(NAMED_ARE_SPARED) < 0
+            || (all != null && TRUE.containsAll(all));
+    if ((named && needed.isEmpty()) || !Set.of("label", "label!").containsAll(filters.keySet())) {
+      return passed(
+          request,
+          engineLacksAll
+              ? filterQuery(filters)
+              : request.rawQuery()); // It refuses an unknown filter.
     }
     List<String> unwanted = filters.getOrDefault("label!", List.of());
     Map<String, List<String>> listed = new HashMap<>(filters);
@@ -69,7 +86,7 @@ final class VolumePruning implements Handler {
     return read(request, "/volumes?" + filterQuery(listed))
         .thenCombine(
             read(request, "/system/df"),
-            (volumes, usage) -> nameless(volumes.path("Volumes"), unwanted, sizes(usage)))
+            (volumes, usage) -> unused(volumes.path("Volumes"), named, unwanted, sizes(usage)))
         .thenCompose(sizes -> removeAll(request, sizes));
   }
 
@@ -103,18 +120,22 @@ final class VolumePruning implements Handler {
     return sizes;
   }
 
-  private static Map<String, Long> nameless(
-      JsonNode volumes, List<String> unwanted, Map<String, Long> sizes) {
-    Map<String, Long> nameless = new LinkedHashMap<>();
+  /** The engine prunes no volume of another driver, and none with options. */
+  private static Map<String, Long> unused(
+      JsonNode volumes, boolean alsoNamed, List<String> unwanted, Map<String, Long> sizes) {
+    Map<String, Long> unused = new LinkedHashMap<>();
     for (JsonNode volume : volumes) {
       String name = volume.path("Name").asText();
       JsonNode labels = volume.path("Labels");
       boolean named = !labels.has(NAMELESS_LABEL) && !NAMELESS.matcher(name).matches();
-      if (!named && unwanted.stream().noneMatch(label -> has(labels, label))) {
-        nameless.put(name, Math.max(0, sizes.getOrDefault(name, 0L)));
+      if ((alsoNamed || !named)
+          && volume.path("Driver").asText("local").equals("local")
+          && volume.path("Options").isEmpty()
+          && unwanted.stream().noneMatch(label -> has(labels, label))) {
+        unused.put(name, Math.max(0, sizes.getOrDefault(name, 0L)));
       }
     }
-    return nameless;
+    return unused;
   }
 
   private static boolean has(JsonNode labels, String label) {
@@ -134,11 +155,10 @@ final class VolumePruning implements Handler {
     CompletionStage<ObjectNode> done = CompletableFuture.completedStage(report);
     for (Map.Entry<String, Long> volume : volumes.entrySet()) {
       done =
-          done.thenCompose(
-                  before -> engineProxy.delete(request.version(), "/volumes/" + volume.getKey()))
+          done.thenCompose(_ -> remove(request, volume.getKey()))
               .thenApply(
-                  answer -> {
-                    if (answer.head().status() == 204) {
+                  removed -> {
+                    if (removed) {
                       deleted.add(volume.getKey());
                       long before = report.path("SpaceReclaimed").asLong();
                       report.put("SpaceReclaimed", before + volume.getValue());
@@ -147,5 +167,18 @@ final class VolumePruning implements Handler {
                   });
     }
     return done.thenApply(finished -> ApiResponse.json(200, finished));
+  }
+
+  /** Asks for the spared volumes anew, as a deployment or a move may have begun since the list. */
+  private CompletionStage<Boolean> remove(ApiRequest request, String name) {
+    return spared
+        .get()
+        .thenCompose(
+            needed ->
+                needed.contains(name)
+                    ? CompletableFuture.completedStage(false)
+                    : engineProxy
+                        .delete(request.version(), "/volumes/" + name)
+                        .thenApply(answer -> answer.head().status() == 204));
   }
 }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Docker's routes for volumes, whose requests have got their {@link VolumeScope}. */
 public final class VolumeRoutes {
@@ -47,14 +48,15 @@ public final class VolumeRoutes {
     this.changes = new VolumeChanges(gate, keyMemory);
   }
 
-  public void addTo(Router.Builder routes) {
+  /** Adds the routes; a function wraps the handler that removes a volume of the engine. */
+  public void addTo(Router.Builder routes, UnaryOperator<Handler> removing) {
     routes
         .get("/volumes", either(this::list, local::answer))
         .post("/volumes/create", either(changes.creating(), local::answer))
         .get(
             "/volumes/{name}", either(gate.viewing(gate.ofView(VolumeRoutes::one)), this::ofEngine))
         .on("PUT", "/volumes/{name}", this::update)
-        .delete("/volumes/{name}", either(changes.removing(), this::ofEngine));
+        .delete("/volumes/{name}", either(changes.removing(), removing.apply(this::ofEngine)));
   }
 
   private static Handler either(Handler ofCluster, Handler ofEngine) {

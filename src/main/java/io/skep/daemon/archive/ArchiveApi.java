@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /** The routes that read a swarm from its log alone. All others are refused. */
 final class ArchiveApi {
@@ -107,7 +108,7 @@ final class ArchiveApi {
     Router.Builder all = Router.builder();
     SwarmApi.addTo(all, engine, swarm, Duration.ZERO);
     NetworkRoutes.add(all, engine, swarm);
-    new VolumeRoutes(engine, swarm, Duration.ZERO).addTo(all);
+    new VolumeRoutes(engine, swarm, Duration.ZERO).addTo(all, UnaryOperator.identity());
     NativeRoutes.add(all, swarm, Duration.ZERO, readers);
     new AuditRoutes(swarm, () -> Optional.of(audit), readers).addTo(all);
     new StatsRoutes(swarm, () -> Optional.of(audit)).addTo(all);

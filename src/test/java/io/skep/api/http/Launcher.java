@@ -7,6 +7,8 @@ import io.skep.api.system.SystemRoutes;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -27,7 +29,12 @@ final class Launcher {
     Router.Builder routes = Router.builder();
     SystemRoutes.add(
         routes, engineProxy, NoSwarm.info(), NoSwarm.events(), "dev", Clock.systemUTC());
-    DowngradedRoutes.add(routes, engineProxy, list -> list, create -> create);
+    DowngradedRoutes.add(
+        routes,
+        engineProxy,
+        list -> list,
+        create -> create,
+        () -> CompletableFuture.completedStage(Set.of()));
     ApiServer server =
         ApiServer.start(system, addresses, routes.build(), engineProxy, RequestFilter.NONE);
     System.out.println("ready " + server.addresses());

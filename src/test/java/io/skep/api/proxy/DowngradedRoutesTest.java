@@ -16,6 +16,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +49,13 @@ final class DowngradedRoutesTest {
         Facade.start(
             folder,
             engine.address(),
-            (routes, proxy) -> DowngradedRoutes.add(routes, proxy, list -> list, create -> create));
+            (routes, proxy) ->
+                DowngradedRoutes.add(
+                    routes,
+                    proxy,
+                    list -> list,
+                    create -> create,
+                    () -> CompletableFuture.completedStage(Set.of())));
     client = facade.client();
   }
 

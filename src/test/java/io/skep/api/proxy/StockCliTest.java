@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,7 +63,12 @@ final class StockCliTest {
   private static void add(Router.Builder routes, EngineProxy engineProxy) {
     SwarmInfo swarm = NoSwarm.info();
     SystemRoutes.add(routes, engineProxy, swarm, NoSwarm.events(), "test", Clock.systemUTC());
-    DowngradedRoutes.add(routes, engineProxy, list -> list, create -> create);
+    DowngradedRoutes.add(
+        routes,
+        engineProxy,
+        list -> list,
+        create -> create,
+        () -> CompletableFuture.completedStage(Set.of()));
   }
 
   private static Ran run(String side, String dockerHost, String script) {

@@ -1,0 +1,205 @@
+package io.skep.api.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.data.NodeData;
+import io.skep.agent.data.VolumeGate;
+import io.skep.agent.engine.ContainerConfigs;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.proxy.MadeNetwork;
+import io.skep.api.proxy.RelayedRequests;
+import io.skep.model.UrlText;
+import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Leads the requests at this host's socket through the gates of its recorded volumes: those that
+ * create or start a container, and those that remove volumes.
+ */
+public record SocketGate(EngineProxy engineProxy, Supplier<NodeData> node) {
+  private static final Executor THREADS = Thread.ofVirtual().name("volume-gate")::start;
+  private static final Pattern VOLUME_DIRECTORY = Pattern.compile(".*/volumes/([^/]+)/_data(/.*)?");
+
+  /** A step that may block on the engine or the disk. */
+  private interface Step<T> {
+    T run(NodeData data) throws IOException;
+  }
+
+  private <T> CompletionStage<T> blocking(Step<T> step) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return step.run(node.get());
+          } catch (IOException | EngineException e) {
+            throw new ApiException(500, "cannot check the volumes of services: " + e.getMessage());
+          }
+        },
+        THREADS);
+  }
+
+  /** Returns the names of the volumes that a prune must pass over. */
+  public CompletionStage<Set<String>> spared() {
+    return blocking(
+        data ->
+            data.expected().stream()
+                .filter(ExpectedVolume::spared)
+                .map(ExpectedVolume::name)
+                .collect(Collectors.toSet()));
+  }
+
+  /** Wraps the handler of {@code DELETE /volumes/{name}}. */
+  public Handler removing(Handler removal) {
+    return request ->
+        blocking(
+                data ->
+                    data.expected().stream()
+                        .anyMatch(it -> it.claimed() && it.name().equals(request.variable("name"))))
+            .thenCompose(
+                claimed -> {
+                  if (claimed) {
+                    throw new ApiException(
+                        409,
+                        "remove %s: volume is in use - a move has claimed it; see skep data ls"
+                            .formatted(request.variable("name")));
+                  }
+                  return removal.handle(request);
+                });
+  }
+
+  /**
+   * Wraps the handler of {@code POST /containers/create}. A container that is never started is how
+   * scripts copy files, so only one of Compose is refused here as a second writer.
+   */
+  public Handler creating(Handler creation) {
+    return request -> {
+      JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
+      Map<String, Boolean> mounts = new TreeMap<>();
+      for (JsonNode bind : body.at("/HostConfig/Binds")) {
+        String[] parts = bind.asText().split(":", 3);
+        mounts.merge(
+            parts[0], parts.length < 3 || !parts[2].matches("(.*,)?ro(,.*)?"), Boolean::logicalOr);
+      }
+      body.at("/HostConfig/Mounts")
+          .forEach(
+              it ->
+                  mounts.merge(
+                      it.path("Source").asText(),
+                      !it.path("ReadOnly").asBoolean(),
+                      Boolean::logicalOr));
+      mounts.keySet().removeIf(name -> !LocalVolumes.isName(name));
+      VolumeWriter container = plain(request.query().text("name"), body);
+      return mounts.isEmpty()
+          ? creation.handle(request)
+          : blocking(
+                  data -> {
+                    VolumeGate.Request asked =
+                        new VolumeGate.Request(container, mounts, data.expected());
+                    Optional<? extends VolumeGate.Obstacle> obstacle =
+                        data.gate().beforeCreate(asked);
+                    return obstacle.isPresent()
+                        ? obstacle
+                        : data.gate()
+                            .secondWriter(asked)
+                            .filter(it -> container.isComposeTwinOf(it.other().service()));
+                  })
+              .thenCompose(obstacle -> passed(obstacle, creation, request));
+    };
+  }
+
+  /** Wraps the handler of a request that starts the container in its path. */
+  public Handler starting(Handler start) {
+    return request ->
+        blocking(NodeData::expected)
+            .thenCompose(
+                expected ->
+                    expected.isEmpty()
+                        ? start.handle(request)
+                        : engineProxy
+                            .get(
+                                request.version(),
+                                "/containers/" + UrlText.encode(request.variable("id")) + "/json")
+                            .thenCompose(
+                                found ->
+                                    found.head().status() == 200
+                                        ? gated(
+                                            request,
+                                            MadeNetwork.tree(RelayedRequests.answer(found)),
+                                            expected,
+                                            start)
+                                        : start.handle(request)));
+  }
+
+  private CompletionStage<ApiResponse> gated(
+      ApiRequest request, JsonNode container, List<ExpectedVolume> expected, Handler start) {
+    Map<String, Boolean> mounts = new TreeMap<>();
+    for (JsonNode mount : container.path("Mounts")) {
+      Matcher directory = VOLUME_DIRECTORY.matcher(mount.path("Source").asText());
+      mounts.merge(
+          mount.path("Name").asText(directory.matches() ? directory.group(1) : ""),
+          mount.path("RW").asBoolean(),
+          Boolean::logicalOr);
+    }
+    if (container.at("/State/Running").asBoolean()
+        || expected.stream().noneMatch(it -> mounts.containsKey(it.name()))) {
+      return start.handle(request);
+    }
+    VolumeGate.Request asked =
+        new VolumeGate.Request(
+            plain(container.path("Name").asText().replaceFirst("^/", ""), container.path("Config")),
+            mounts,
+            expected);
+    VolumeGate gate = node.get().gate();
+    return blocking(_ -> gate.beforeStart(asked))
+        .thenCompose(obstacle -> passed(obstacle, start, request))
+        .whenComplete((_, _) -> gate.started(asked));
+  }
+
+  /** The container of an ended task counts as a plain one if a user starts it. */
+  private static VolumeWriter plain(String name, JsonNode config) {
+    VolumeWriter writer = ContainerConfigs.writer(name, config);
+    Map<String, String> labels = new TreeMap<>(writer.labels());
+    labels.put(TaskLabels.TASK_NAME, "-");
+    return new VolumeWriter(name, labels, writer.program());
+  }
+
+  private static CompletionStage<ApiResponse> passed(
+      Optional<? extends VolumeGate.Obstacle> obstacle, Handler next, ApiRequest request) {
+    if (obstacle.isEmpty()) {
+      return next.handle(request);
+    }
+    String why =
+        switch (obstacle.get()) {
+          case VolumeGate.Lost lost ->
+              lost.words()
+                  + ", and this container would get an empty one in place of a service's data; see skep data volumes";
+          case VolumeGate.SecondWriter(String volume, VolumeWriter other) ->
+              "container %s already runs this program on volume %s, and a second one can ruin its files"
+                  .formatted(other.container(), volume);
+        };
+    throw new ApiException(
+        409,
+        "%s. If this is meant, give the container the label %s=true"
+            .formatted(why, DataPolicy.SHARE_LABEL));
+  }
+}
