@@ -4,6 +4,7 @@ import io.skep.api.access.AccessRoutes;
 import io.skep.api.audit.DiffRoutes;
 import io.skep.api.audit.HistoryRoutes;
 import io.skep.api.audit.RetentionRoutes;
+import io.skep.api.data.DataRoutes;
 import io.skep.api.deploy.DeployRoutes;
 import io.skep.api.deploy.DeploymentRoutes;
 import io.skep.api.explain.ExplainRoutes;
@@ -67,6 +68,7 @@ public final class NativeRoutes {
     new DrainRoutes(gate).addTo(routes);
     new MovePlanRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new MoveRoutes(gate).addTo(routes);
+    new DataRoutes(gate).addTo(routes);
     new VolumeOverview(gate).addTo(routes);
     new ReleaseRoute(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new TokenRoutes(gate).addTo(routes);

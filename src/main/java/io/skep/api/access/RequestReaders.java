@@ -2,9 +2,11 @@ package io.skep.api.access;
 
 import static java.util.Map.entry;
 
+import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Needs;
 import io.skep.access.Rights;
+import io.skep.access.Verb;
 import io.skep.api.access.RouteRule.Scope;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
@@ -14,6 +16,7 @@ import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.SecretKind;
 import io.skep.state.SwarmView;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,18 @@ final class RequestReaders {
           entry("update-node", ObjectRequests::updateNode),
           entry("move-data", ObjectRequests::moveData),
           entry("cancel-move", it -> plain(it).with(RequestActions.Effect.HARMLESS)),
+          entry(
+              "repair-data",
+              it ->
+                  plain(it)
+                      .describedAs(
+                          it.request().target().path() + " " + it.request().body().utf8String())),
+          entry(
+              "prune-data",
+              it ->
+                  plain(it)
+                      .needing(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
+                      .describedAs("remove old copies: " + it.request().body().utf8String())),
           entry("update-swarm", ObjectRequests::updateSwarm),
           entry("create-network", ObjectRequests::createNetwork),
           entry("remove-network", ObjectRequests::removeNetwork),

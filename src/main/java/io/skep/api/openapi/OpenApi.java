@@ -37,6 +37,7 @@ public final class OpenApi {
           "run",
           "plans",
           "moves",
+          "data",
           "canaries",
           "drains",
           "overview",

@@ -21,15 +21,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data}: moves local volumes between nodes. */
+/** {@code skep data}: lists, moves and repairs local volumes. */
 @Command(
     name = "data",
-    description = "Move the local volumes of a slot to another node, and follow such moves.",
+    description = "List the local volumes of services, move them, and decide about lost data.",
     subcommands = {
       DataCommands.Start.class,
       DataCommands.Listing.class,
       DataCommands.Watch.class,
-      DataCommands.Cancel.class
+      DataCommands.Cancel.class,
+      VolumeList.class,
+      RepairCommands.StartEmpty.class,
+      RepairCommands.Return.class,
+      RepairCommands.Accept.class,
+      PruneCommand.class,
+      PolicyCommand.class
     })
 public final class DataCommands {
   private static final String MOVE = "its ID, or a service, slot or old node for the newest move";

@@ -1,0 +1,117 @@
+package io.skep.api.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.entity.data.DataEvent;
+import io.skep.model.Failures;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.orchestrator.data.CopyRemoval;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.LocalData;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code POST /skep/v1/data/prune}: removes the old copies that {@link CopyRemoval} lets go. */
+record CopyPruning(Gate gate) implements Handler {
+  @Override
+  public CompletionStage<ApiResponse> handle(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    JsonNode body = DataRoutes.body(request, Set.of("service", "copies"));
+    if ((body.has("service") && !body.get("service").isTextual())
+        || (body.has("copies") && !body.get("copies").isArray())) {
+      throw new ApiException(
+          400, "invalid body (expected: a text in service, and a list in copies)");
+    }
+    LocalData data = DataRoutes.data(swarm);
+    String service = body.path("service").asText("");
+    if (!service.isEmpty() && data.of(service).isEmpty() && data.service(service).isEmpty()) {
+      throw new ApiException(404, "service " + service + " not found");
+    }
+    Set<String> only =
+        body.path("copies").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+    List<VolumeRecord> copies =
+        CopyRemoval.of(data, service).stream()
+            .map(CopyRemoval::copy)
+            .filter(
+                copy ->
+                    !body.has("copies")
+                        || only.contains(data.node(copy.host()) + "/" + copy.name()))
+            .toList();
+    ObjectNode answer = Json.object().put("dryRun", request.isDryRun());
+    ArrayNode entries = answer.putArray("copies");
+    CompletionStage<Void> done = CompletableFuture.completedStage(null);
+    for (VolumeRecord copy : copies) {
+      done = done.thenCompose(_ -> remove(swarm, request, copy)).thenAccept(entries::add);
+    }
+    return done.thenApply(_ -> ApiResponse.json(200, answer));
+  }
+
+  /** Each copy is judged by answers of its own, and by the view after those. */
+  private CompletionStage<ObjectNode> remove(
+      ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
+    CopyRemoval planned = new CopyRemoval(DataRoutes.data(swarm), copy);
+    return new VolumeSurveys(gate)
+        .ask(
+            request.principal(),
+            planned.data(),
+            Stream.concat(Stream.of(copy), planned.witnesses().stream()),
+            request.isDryRun())
+        .thenCompose(
+            surveys -> {
+              LocalData data = DataRoutes.data(swarm);
+              CopyRemoval removal = new CopyRemoval(data, copy);
+              ObjectNode json =
+                  new DataJson(data, request.isDryRun() ? surveys : Map.of()).copy(copy);
+              copy.users().stream()
+                  .map(VolumeUser::slotName)
+                  .distinct()
+                  .forEach(json.putArray("slots")::add);
+              String obstacle =
+                  data.find(copy.host().id(), copy.name()).filter(copy::equals).isEmpty()
+                          || !data.currentUsers(copy).isEmpty()
+                      ? "it has changed meanwhile"
+                      : removal.obstacle(surveys).orElse("");
+              if (!obstacle.isEmpty() || request.isDryRun()) {
+                return CompletableFuture.completedStage(json.put("kept", obstacle));
+              }
+              CompletionStage<?> deleted =
+                  removal.isOutOfReach()
+                      ? CompletableFuture.completedStage(null)
+                      : DataRoutes.order(
+                          swarm,
+                          data.host(data.node(copy.host())),
+                          new AgentQuestion.RemoveCopy(copy.name()));
+              return deleted
+                  .thenCompose(
+                      _ ->
+                          DataRoutes.record(
+                                  swarm,
+                                  request,
+                                  new DataEvent.VolumeDropped(
+                                      DataEvent.Target.of(copy, copy.host())))
+                              .exceptionally(
+                                  _ -> null)) // The node's next check then finds that it is gone.
+                  .handle(
+                      (_, failure) ->
+                          json.put(
+                              "kept",
+                              failure == null
+                                  ? ""
+                                  : String.valueOf(Failures.unwrap(failure).getMessage())));
+            });
+  }
+}

@@ -1,0 +1,124 @@
+package io.skep.api.data;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.diagnosis.verdict.DataFault;
+import io.skep.model.NodeId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.state.LocalData;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes the records of local volumes as JSON.
+ *
+ * @param surveys those with the sizes; none if the nodes were not asked
+ */
+record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
+  /** Returns the entries of the current copies among these records, each with its old ones. */
+  List<ObjectNode> list(List<VolumeRecord> records, Predicate<VolumeUser> shown) {
+    Map<VolumeRecord, List<VolumeRecord>> entries = new LinkedHashMap<>();
+    records.stream()
+        .filter(record -> data.currentUsers(record).stream().anyMatch(shown))
+        .forEach(record -> entries.put(record, new ArrayList<>()));
+    for (VolumeRecord old : records) {
+      // A copy whose slot has no current one is listed by itself, so that none is hidden.
+      old.users().stream()
+          .filter(user -> shown.test(user) && !data.isCurrent(old, user))
+          .map(user -> data.currentCopy(old, user).filter(entries::containsKey).orElse(old))
+          .distinct()
+          .forEach(current -> entries.computeIfAbsent(current, _ -> new ArrayList<>()).add(old));
+    }
+    return entries.entrySet().stream()
+        .map(entry -> entry(entry.getKey(), entry.getValue(), shown))
+        .toList();
+  }
+
+  private ObjectNode entry(
+      VolumeRecord record, List<VolumeRecord> older, Predicate<VolumeUser> shown) {
+    List<VolumeUser> users = data.currentUsers(record).stream().filter(shown).toList();
+    ObjectNode json = copy(record).put("id", record.content().id());
+    json.put(
+        "policy",
+        users.stream()
+            .filter(user -> data.service(user.service()).isPresent())
+            .map(user -> data.policy(user).text())
+            .distinct()
+            .collect(Collectors.joining(", ")));
+    ArrayNode slots = json.putArray("users");
+    for (VolumeUser user : users) {
+      ObjectNode slot =
+          slots
+              .addObject()
+              .put("service", user.service())
+              .put("name", user.slotName())
+              .put("exists", data.service(user.service()).isPresent());
+      if (user.slot() != VolumeUser.GLOBAL) {
+        slot.put("slot", user.slot());
+      }
+    }
+    ArrayNode copies = json.putArray("oldCopies");
+    older.forEach(
+        old ->
+            copies.add(
+                copy(old)
+                    .put(
+                        "left",
+                        old.users().stream()
+                            .anyMatch(
+                                user ->
+                                    shown.test(user)
+                                        && user.loss() == VolumeUser.Loss.LEFT
+                                        && data.hasOpenLoss(old, user)))));
+    Optional<DataFault> fault =
+        Stream.concat(Stream.of(record), older.stream())
+            .flatMap(
+                each ->
+                    each.users().stream()
+                        .filter(
+                            user ->
+                                shown.test(user)
+                                    && (users.isEmpty() || users.stream().anyMatch(user::sameAs)))
+                        .flatMap(user -> DataFault.of(data, each, user).stream()))
+            .findFirst();
+    json.put("problem", fault.map(DataFault::reason).orElse(""));
+    fault.map(DataFault::next).orElse(List.of()).forEach(json.putArray("next")::add);
+    return json;
+  }
+
+  /** Returns one copy with its node, state and size. */
+  ObjectNode copy(VolumeRecord record) {
+    NodeId id = data.node(record.host());
+    ObjectNode json = Json.object().put("name", record.name());
+    json.putObject("node")
+        .put("id", id.value())
+        .put("name", record.host().hostname())
+        .put(
+            "state",
+            data.view()
+                .node(id)
+                .map(node -> node.value().isDown() ? "down" : "ready")
+                .orElse("removed"));
+    json.put(
+        "state",
+        record.state() == CopyState.GIVEN_UP
+            ? "empty"
+            : record.state().name().toLowerCase(Locale.ROOT));
+    Optional.ofNullable(surveys.get(id))
+        .flatMap(survey -> survey.volume(record.name()))
+        .filter(volume -> volume.exists() && volume.obstacle().isEmpty())
+        .ifPresent(volume -> json.put("bytes", volume.bytes()));
+    return json;
+  }
+}

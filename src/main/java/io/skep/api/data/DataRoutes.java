@@ -1,0 +1,239 @@
+package io.skep.api.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.inventory.NodeInventories;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.entity.data.DataEvent;
+import io.skep.model.DataHost;
+import io.skep.model.EntityKind;
+import io.skep.model.Feature;
+import io.skep.model.Immutable;
+import io.skep.model.NodeId;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeUser;
+import io.skep.model.display.PlainText;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.orchestrator.data.DataRepairs;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that list local volumes, and that decide what becomes of a service's data. */
+public record DataRoutes(Gate gate) {
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(60);
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.post(VolumeSurveys.PATH, gate.leading(new VolumeSurveys(gate)::askAgents));
+    routes.get("/skep/v1/data", gate.viewing(gate.ofView(this::list)));
+    routes.post("/skep/v1/data/prune", gate.leading(new CopyPruning(gate)));
+    routes.post(
+        "/skep/v1/services/{id}/data/start-empty",
+        repair(Set.of("slot"), (repairs, body) -> repairs.startEmpty(slot(body))));
+    routes.post(
+        "/skep/v1/services/{id}/data/accept", repair(Set.of(), (repairs, _) -> repairs.accept()));
+    routes.post(
+        "/skep/v1/services/{id}/data/return",
+        repair(
+            Set.of("slot", "to"),
+            (repairs, body) ->
+                repairs.goBack(
+                    slot(body),
+                    body.has("to")
+                        ? ObjectLookup.node(repairs.data().view(), body.path("to").asText()).id()
+                        : null)));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+    LocalData data = new LocalData(source.get());
+    String service = request.query().text("service");
+    Predicate<VolumeUser> shown =
+        user ->
+            (service.isEmpty() || service.equals(user.service()))
+                && request.shows(
+                    Kind.SERVICE,
+                    data.service(user.service())
+                        .map(it -> Immutable.sortedOrEmpty(it.spec().labels()))
+                        .orElse(null));
+    List<VolumeRecord> records =
+        (service.isEmpty() ? data.all() : data.of(service))
+            .stream().filter(record -> record.users().stream().anyMatch(shown)).toList();
+    if (!service.isEmpty()
+        && records.isEmpty()
+        && data.service(service)
+            .filter(it -> request.shows(Kind.SERVICE, Immutable.sortedOrEmpty(it.spec().labels())))
+            .isEmpty()) {
+      throw new ApiException(404, "service " + service + " not found");
+    }
+    CompletionStage<Map<NodeId, VolumeSurvey>> surveys =
+        request.query().flag("sizes") && !records.isEmpty()
+            ? new VolumeSurveys(gate)
+                .ask(request.principal(), data, records.stream(), true)
+                .exceptionally(_ -> Map.of())
+            : CompletableFuture.completedStage(Map.of());
+    return surveys.thenApply(
+        sizes -> {
+          ObjectNode json =
+              Json.object().put("defaultPolicy", data.view().defaultDataPolicy().text());
+          json.putArray("volumes").addAll(new DataJson(data, sizes).list(records, shown));
+          return ApiResponse.json(200, json);
+        });
+  }
+
+  /** A misspelt field would widen the command to all slots, so nothing unknown is taken. */
+  static JsonNode body(ApiRequest request, Set<String> fields) {
+    JsonNode body = request.jsonOrEmpty();
+    if (!body.isObject()
+        || !body.propertyStream().allMatch(field -> fields.contains(field.getKey()))) {
+      throw new ApiException(
+          400,
+          "invalid body (expected: an object with at most the fields "
+              + new TreeSet<>(fields)
+              + ")");
+    }
+    return body;
+  }
+
+  private static @Nullable Long slot(JsonNode body) {
+    JsonNode slot = body.path("slot");
+    if (!slot.isMissingNode()
+        && !(slot.isIntegralNumber() && slot.canConvertToLong() && slot.asLong() >= 0)) {
+      throw new ApiException(
+          400, "slot: " + PlainText.quoted(slot.toString()) + " (expected: a number from 0)");
+    }
+    return slot.isMissingNode() ? null : slot.asLong();
+  }
+
+  /** Returns the leader's view, in a swarm whose format has the events of local volumes. */
+  static LocalData data(ActiveSwarm swarm) {
+    SwarmView view = swarm.view().current();
+    if (!view.allows(Feature.VOLUME_RECORDS)) {
+      throw ErrorResponses.of(Feature.VOLUME_RECORDS.refusal());
+    }
+    return new LocalData(view);
+  }
+
+  private Handler repair(
+      Set<String> fields, BiFunction<DataRepairs, JsonNode, DataRepairs.Plan> planner) {
+    return gate.leading(
+        Mutations.ofObject(
+            gate,
+            EntityKind.SERVICE,
+            (swarm, request, asked) -> {
+              LocalData data = data(swarm);
+              DataRepairs.Plan plan =
+                  planner.apply(
+                      new DataRepairs(data, ObjectLookup.service(data.view(), asked).value()),
+                      body(request, fields));
+              if (!plan.refusal().isEmpty()) {
+                throw new ApiException(409, plan.refusal());
+              }
+              CompletionStage<Void> done = CompletableFuture.completedStage(null);
+              for (DataEvent event : plan.events()) {
+                done =
+                    done.thenCompose(
+                            _ ->
+                                event instanceof DataEvent.SlotsReturned it
+                                    ? restored(swarm, request, it)
+                                    : CompletableFuture.completedStage(event))
+                        .thenCompose(
+                            complete ->
+                                request.isDryRun()
+                                    ? CompletableFuture.completedStage(null)
+                                    : record(swarm, request, complete));
+              }
+              ObjectNode answer = Json.object().put("dryRun", request.isDryRun());
+              plan.effects().forEach(answer.putArray("effects")::add);
+              return done.thenApply(_ -> ApiResponse.json(200, answer));
+            }));
+  }
+
+  static CompletionStage<Void> record(ActiveSwarm swarm, ApiRequest request, DataEvent event) {
+    return swarm
+        .commands()
+        .data(swarm.ids().next(), event, ErrorResponses.meta(request))
+        .thenAccept(ErrorResponses::requireDone);
+  }
+
+  /** Makes sure that the node has the copies, and has it give them their volumes' names. */
+  private CompletionStage<DataEvent> restored(
+      ActiveSwarm swarm, ApiRequest request, DataEvent.SlotsReturned event) {
+    Map<String, String> copies = new TreeMap<>();
+    event.volumes().forEach(each -> copies.put(each.copy(), each.volume()));
+    Map<String, String> replaced = new ConcurrentHashMap<>();
+    CompletionStage<Void> done =
+        new VolumeSurveys(gate)
+            .ask(
+                request.principal(),
+                data(swarm),
+                copies.keySet().stream().map(name -> VolumeRecord.of(name, event.host())),
+                false)
+            .thenAccept(
+                surveys -> {
+                  VolumeSurvey survey = surveys.get(event.host().id());
+                  if (survey == null
+                      || survey.volumes().stream().anyMatch(VolumeSurvey.Volume::empty)) {
+                    throw new ApiException(
+                        409,
+                        "%s does not show files in volume %s"
+                            .formatted(
+                                event.host().hostname(), String.join(" and ", copies.keySet())));
+                  }
+                });
+    for (Map.Entry<String, String> copy : copies.entrySet()) {
+      if (!request.isDryRun() && !copy.getKey().equals(copy.getValue())) {
+        AgentQuestion order =
+            new AgentQuestion.RestoreCopy(
+                copy.getKey(), copy.getValue(), swarm.ids().next().substring(0, 12));
+        done =
+            done.thenCompose(_ -> order(swarm, event.host(), order)).thenAccept(replaced::putAll);
+      }
+    }
+    return done.thenApply(
+        _ -> new DataEvent.SlotsReturned(event.host(), event.volumes(), replaced));
+  }
+
+  /** Gives a node an order, and returns what it has set aside; fails with status 409. */
+  static CompletionStage<Map<String, String>> order(
+      ActiveSwarm swarm, DataHost host, AgentQuestion order) {
+    return NodeInventories.askAgent(swarm, host.id(), order, ORDER_TIMEOUT)
+        .thenApply(
+            answer ->
+                switch (answer) {
+                  case AgentAnswer.VolumesChanged changed when changed.error().isEmpty() ->
+                      changed.setAside();
+                  case AgentAnswer.VolumesChanged changed ->
+                      throw new ApiException(409, host.hostname() + ": " + changed.error());
+                  case AgentAnswer.Unable(String reason) ->
+                      throw new ApiException(409, host.hostname() + ": " + reason);
+                  default ->
+                      throw new ApiException(409, host.hostname() + ": it gives no usable answer");
+                });
+  }
+}

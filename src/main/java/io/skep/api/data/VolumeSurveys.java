@@ -1,0 +1,88 @@
+package io.skep.api.data;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.inventory.NodeInventories;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.LocalData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Asks nodes what they have of recorded volumes. Any manager may; the leader has the sessions. */
+record VolumeSurveys(Gate gate) {
+  static final String PATH = InternalRequest.PREFIX + "volume-survey";
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+
+  /** The names of the volumes, by the IDs of their nodes. */
+  private record Query(Map<String, List<String>> volumes, boolean sizes) {}
+
+  private record Answers(Map<String, VolumeSurvey> nodes) {}
+
+  /** Returns the surveys of the nodes that answer. */
+  CompletionStage<Map<NodeId, VolumeSurvey>> ask(
+      Principal principal, LocalData data, Stream<VolumeRecord> records, boolean sizes) {
+    Map<String, List<String>> volumes = new TreeMap<>();
+    records
+        .distinct()
+        .forEach(
+            record ->
+                volumes
+                    .computeIfAbsent(data.node(record.host()).value(), _ -> new ArrayList<>())
+                    .add(record.name()));
+    return InternalRequest.ask(
+            gate, principal, PATH, new Query(volumes, sizes), this::askAgents, Answers.class)
+        .thenApply(
+            answers ->
+                answers.nodes().entrySet().stream()
+                    .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue)));
+  }
+
+  CompletionStage<ApiResponse> askAgents(ApiRequest request) {
+    Query query = InternalRequest.read(request, Query.class);
+    ActiveSwarm swarm = gate.manager();
+    Map<String, VolumeSurvey> answers = new ConcurrentHashMap<>();
+    return CompletableFuture.allOf(
+            query.volumes().entrySet().stream()
+                .filter(
+                    node ->
+                        swarm
+                            .view()
+                            .current()
+                            .node(new NodeId(node.getKey()))
+                            .filter(it -> it.value().release().supports(Feature.DATA_MOVES))
+                            .isPresent())
+                .map(
+                    node ->
+                        NodeInventories.askAgent(
+                                swarm,
+                                new NodeId(node.getKey()),
+                                new AgentQuestion.SurveyVolumes(node.getValue(), query.sizes()),
+                                REPLY_TIMEOUT)
+                            .thenAccept(
+                                answer -> {
+                                  if (answer instanceof AgentAnswer.Surveyed(VolumeSurvey survey)) {
+                                    answers.put(node.getKey(), survey);
+                                  }
+                                })
+                            .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
+  }
+}

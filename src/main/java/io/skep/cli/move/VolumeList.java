@@ -1,0 +1,93 @@
+package io.skep.cli.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
+import io.skep.model.display.PlainText;
+import io.skep.model.display.Sizes;
+import java.io.PrintWriter;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep data volumes}. */
+@Command(
+    name = "volumes",
+    description =
+        "List the local volumes of services, with their nodes, sizes, users, policies and old copies.")
+final class VolumeList implements Runnable {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "SERVICE",
+      arity = "0..1",
+      description = "only the volumes of this service")
+  String service = "";
+
+  @Option(names = "--no-sizes", description = "do not have the nodes measure their volumes")
+  boolean noSizes;
+
+  @Override
+  public void run() {
+    try (ApiClient api = options.connect()) {
+      JsonNode answer =
+          api.get("/skep/v1/data?sizes=" + !noSizes + "&service=" + UrlText.encode(service));
+      options.print(spec, answer, out -> print(out, answer));
+    }
+  }
+
+  private static void print(PrintWriter out, JsonNode answer) {
+    Table table = new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "OLD COPIES");
+    for (JsonNode volume : answer.path("volumes")) {
+      table.add(
+          volume.path("name").asText(),
+          node(volume),
+          volume.path("state").asText(),
+          size(volume),
+          joined(
+              volume.path("users"),
+              user ->
+                  user.path("name").asText()
+                      + (user.path("exists").asBoolean() ? "" : " (removed)")),
+          volume.path("policy").asText(),
+          joined(volume.path("oldCopies"), VolumeList::copy));
+    }
+    table.print(out);
+    for (JsonNode volume : answer.path("volumes")) {
+      if (!volume.path("problem").asText().isEmpty()) {
+        out.println();
+        out.println(PlainText.line(volume.path("problem").asText()));
+        volume.path("next").forEach(next -> out.println("  " + PlainText.line(next.asText())));
+      }
+    }
+  }
+
+  private static String joined(JsonNode list, Function<JsonNode, String> text) {
+    return list.valueStream().map(text).distinct().collect(Collectors.joining(", "));
+  }
+
+  /** Returns a copy with its node, and with its size if that is known. */
+  static String copy(JsonNode copy) {
+    return copy.path("name").asText()
+        + " on "
+        + node(copy)
+        + (copy.has("bytes") ? " (" + size(copy) + ")" : "");
+  }
+
+  private static String node(JsonNode copy) {
+    String state = copy.at("/node/state").asText();
+    return copy.at("/node/name").asText() + (state.equals("ready") ? "" : " (" + state + ")");
+  }
+
+  private static String size(JsonNode copy) {
+    return copy.has("bytes") ? Sizes.text(copy.path("bytes").asLong()) : "-";
+  }
+}
