@@ -97,7 +97,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /**
-   * The index of an assignment away from the data, and its node.
+   * The index of an assignment away from the data, or of a return to an older copy, and its node.
    *
    * @param undo the homes before, while the update whose constraints moved the slot may still fail
    */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The input for planning one service, and the draft that collects the plan. */
@@ -146,12 +147,14 @@ record ServiceContext(
   }
 
   /**
-   * Returns the index of the event by which a move of its slot's data stops the task. A later task
-   * gets no node until that is over.
+   * Returns the index of the event by which a move of its slot's data, or a return to an older
+   * copy, stops the task. A later task gets no node until a move is over.
    */
   OptionalLong stopForMove(SlotTask task) {
-    return Moves.stopping(view, task.task()).stream()
-        .mapToLong(Versioned::desiredIndex)
+    return Stream.concat(
+            Moves.stopping(view, task.task()).map(Versioned::desiredIndex).stream(),
+            view.shared().homes().returnOf(task.task()).stream())
+        .mapToLong(Long::longValue)
         .filter(index -> index > task.entry().createdIndex())
         .findFirst();
   }

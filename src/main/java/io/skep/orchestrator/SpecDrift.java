@@ -35,8 +35,7 @@ public final class SpecDrift {
   }
 
   boolean isOn(SlotTask slotTask) {
-    return (slotTask.task().revision() != service.service().revision()
-            || service.view().shared().homes().isCalledBack(slotTask.task()))
+    return slotTask.task().revision() != service.service().revision()
         && known.computeIfAbsent(
             slotTask.id(), id -> isOn(service.view(), service.service(), slotTask.task()));
   }
@@ -46,13 +45,11 @@ public final class SpecDrift {
    * placement while the task's node meets the new constraints.
    */
   public static boolean isOn(SwarmView view, Service service, Task task) {
-    if (view.shared().homes().isCalledBack(task)) {
-      return true;
-    }
     if (task.revision() == service.revision()) {
       return false;
     }
     if (task.revision() < RebalanceLabel.revision(service.spec(), task.slot())
+        || view.shared().homes().isCalledBack(task)
         || !SocketLabels.of(service.spec())
             .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
         || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())

@@ -60,14 +60,23 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return services.getOrDefault(service, HashTreePMap.<Long, SlotData>empty());
   }
 
-  /**
-   * Whether the task is on a node from which a rollback or an operator has called its slot back.
-   */
+  /** Whether the task is on a node from which a rollback has called its slot back. */
   public boolean isCalledBack(Task task) {
     return task.nodeId() != null
         && of(task).homes().stream()
             .limit(1)
             .anyMatch(home -> home.restored() && !home.node().equals(task.nodeId()));
+  }
+
+  /**
+   * Returns the index of the event that has returned the task's slot to an older copy, until a task
+   * has run with that. Only such an event is both the slot's last move and the writer of its home.
+   */
+  public Optional<Long> returnOf(Task task) {
+    SlotData data = of(task);
+    return Optional.ofNullable(data.move())
+        .map(SlotData.Move::index)
+        .filter(index -> data.homes().stream().anyMatch(home -> home.writer() == index));
   }
 
   /** Brings the homes in the view after an event of a task or service up to date. */
@@ -301,8 +310,15 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             index);
     SlotData.Home home =
         data.of(List.of(user.source())).stream().findFirst().map(there::after).orElse(there);
-    SlotData.Move back = new SlotData.Move(index, host.id(), List.of(home));
-    return with(user.service(), user.slot(), data.with(back).rolledBack(index));
+    List<SlotData.Home> homes =
+        Stream.concat(
+                Stream.of(home),
+                data.homes().stream().filter(it -> !it.source().equals(user.source())))
+            .toList();
+    return with(
+        user.service(),
+        user.slot(),
+        new SlotData(homes, new SlotData.Move(index, host.id(), List.of()), data.used()));
   }
 
   /** Drops the removed services that wrote longest ago. */

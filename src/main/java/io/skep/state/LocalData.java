@@ -87,6 +87,12 @@ public record LocalData(SwarmView view) {
                 .isPresent());
   }
 
+  /** Whether only global services have used a volume, on a host that has left the swarm. */
+  public boolean isOfRemovedHost(VolumeRecord record) {
+    return record.users().stream().allMatch(user -> user.slot() == VolumeUser.GLOBAL)
+        && view.node(node(record.host())).isEmpty();
+  }
+
   /** Returns the users whose current copy a volume is. Their services may be removed. */
   public List<VolumeUser> currentUsers(VolumeRecord record) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();

@@ -22,7 +22,6 @@ import io.skep.model.data.VolumeUser;
 import io.skep.model.data.VolumeUser.Loss;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerStatus;
-import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskStatus;
 import java.util.Comparator;
@@ -36,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies one event to the records of local volumes. The homes in the view are those after it. */
 final class VolumeRecordFold {
-  /** How many volumes are remembered whose services are all removed. */
+  /**
+   * How many volumes are remembered whose services are removed, or are global and lack the node.
+   */
   private static final int MAX_UNUSED = 5_000;
 
   private final long index;
@@ -61,8 +62,7 @@ final class VolumeRecordFold {
               .moves()
               .get(new MoveId(logged.id()))
               .ifPresent(move -> fold.moved(move.value().spec(), step));
-      case ServiceEvent.ServiceRemoved _ -> fold.bound();
-      case NodeEvent.NodeRemoved _ -> fold.nodeRemoved(new NodeId(logged.id()));
+      case ServiceEvent.ServiceRemoved _, NodeEvent.NodeRemoved _ -> fold.bound();
       case DataEvent event -> fold.apply(event);
       default -> {}
     }
@@ -333,28 +333,15 @@ final class VolumeRecordFold {
         view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
   }
 
-  /** The volumes of global services go with their node, unless a service waits for ever. */
-  private void nodeRemoved(NodeId node) {
-    data().all().stream()
-        .filter(
-            record -> record.host().id().equals(node) && data().node(record.host()).equals(node))
-        .filter(
-            record ->
-                record.users().stream()
-                    .allMatch(
-                        user ->
-                            user.slot() == VolumeUser.GLOBAL
-                                && !(data().policy(user) instanceof DataPolicy.Never)))
-        .forEach(this::remove);
-  }
-
   private void bound() {
     if (view.shared().localVolumes().byName().values().stream().mapToLong(Map::size).sum()
         > MAX_UNUSED) {
       data().all().stream()
           .filter(
               record ->
-                  record.services().stream().allMatch(name -> view.serviceNamed(name).isEmpty()))
+                  data().isOfRemovedHost(record)
+                      || record.services().stream()
+                          .allMatch(name -> view.serviceNamed(name).isEmpty()))
           .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())
           .skip(MAX_UNUSED)
           .toList()

@@ -89,6 +89,7 @@ final class DrainLaws {
         && task.isRunnable()
         && task.state() == TaskState.RUNNING
         && Moves.stopping(view, task).isEmpty()
+        && view.shared().homes().returnOf(task).isEmpty()
         && NodeDrain.of(view, task.nodeId()).filter(drain -> !drain.isOver(now)).isPresent();
   }
 

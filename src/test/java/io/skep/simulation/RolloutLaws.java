@@ -179,6 +179,9 @@ final class RolloutLaws {
         || node.isDown()
         || node.isDrained()
         || Moves.stopping(view, task).isPresent()
+        || view.shared().homes().returnOf(task).isPresent()
+        || (task.spec().containerSpec().mounts() != null
+            && service.spec().label("io.skep.data.move").filter("never"::equals).isPresent())
         || (CanaryLaws.mayBeOne(task)
             && ServicePlanLaws.slot(view, task.serviceId(), task.slot(), null).stream()
                 .anyMatch(

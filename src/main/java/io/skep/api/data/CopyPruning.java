@@ -81,8 +81,7 @@ record CopyPruning(Gate gate) implements Handler {
                   .distinct()
                   .forEach(json.putArray("slots")::add);
               String obstacle =
-                  data.find(copy.host().id(), copy.name()).filter(copy::equals).isEmpty()
-                          || !data.currentUsers(copy).isEmpty()
+                  !CopyRemoval.of(data, copy.services().getFirst()).contains(removal)
                       ? "it has changed meanwhile"
                       : removal.obstacle(surveys).orElse("");
               if (!obstacle.isEmpty() || request.isDryRun()) {

@@ -51,7 +51,8 @@ public record DataFault(
       return Optional.empty();
     }
     String volume = "volume %s on %s".formatted(record.name(), record.host().hostname());
-    boolean isNeeded = data.wants(user) && data.isCurrent(record, user);
+    boolean isNeeded =
+        data.wants(user) && data.isCurrent(record, user) && !data.isOfRemovedHost(record);
     if (isNeeded && record.state().isLost()) {
       return Optional.of(lost(data, record, user, volume));
     }

@@ -19,7 +19,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
   public static List<CopyRemoval> of(LocalData data, String service) {
     return (service.isEmpty() ? data.all() : data.of(service))
         .stream()
-            .filter(record -> data.currentUsers(record).isEmpty())
+            .filter(record -> data.currentUsers(record).isEmpty() || data.isOfRemovedHost(record))
             .map(record -> new CopyRemoval(data, record))
             .toList();
   }
