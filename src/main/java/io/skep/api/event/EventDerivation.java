@@ -75,6 +75,7 @@ final class EventDerivation {
           SUBSCRIPTION,
           DEPLOYMENT,
           MOVE,
+          DATA,
           REQUEST,
           REFUSAL,
           ACCESS,

@@ -106,6 +106,7 @@ public final class ServiceStatistics {
           SUBSCRIPTION,
           DEPLOYMENT,
           MOVE,
+          DATA,
           REQUEST,
           REFUSAL,
           ACCESS,

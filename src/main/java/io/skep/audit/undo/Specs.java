@@ -44,6 +44,7 @@ record Specs(SwarmView view) {
           SUBSCRIPTION,
           DEPLOYMENT,
           MOVE,
+          DATA,
           REQUEST,
           REFUSAL,
           ACCESS,
