@@ -52,7 +52,8 @@ record LeaderQuestions(
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case AgentQuestion.ReadLoad _ -> calls.free(host::load);
           case AgentQuestion.ReadInventory asked -> steps.inventory(asked.query(), node);
-          case AgentQuestion.CheckVolumes asked -> steps.check(asked);
+          case AgentQuestion.CheckVolumes asked when moves != null ->
+              moves.keepAdopted(asked.volumes()).thenCompose(_ -> steps.check(asked));
           case AgentQuestion.FinishMigration _ -> calls.free(this::finishMigration);
           case AgentQuestion.ChangeContainer order -> steps.change(order);
           case AgentQuestion.Transfer order -> transfers.answer(order);

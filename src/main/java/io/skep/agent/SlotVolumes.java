@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a task the {@link AnonymousVolumes} of its slot. Blocks. */
@@ -65,7 +66,12 @@ record SlotVolumes(Engine engine) {
         adopted.isEmpty()
             ? own
             : adopted.stream()
-                .filter(engine.inventory(InventoryQuery.ofVolumes(adopted), task.nodeId())::has)
+                .filter(
+                    volume ->
+                        isRecorded(task, volume)
+                            || engine
+                                .inventory(InventoryQuery.ofVolumes(adopted), task.nodeId())
+                                .has(volume))
                 .findFirst()
                 .orElse(own);
     VolumeOptions options =
@@ -88,6 +94,13 @@ record SlotVolumes(Engine engine) {
         null,
         null,
         null);
+  }
+
+  /** A recorded volume stays the slot's even while it is missing, so that the gate judges it. */
+  private static boolean isRecorded(AssignedTask task, String volume) {
+    return Stream.ofNullable(task.met().localVolumes())
+        .flatMap(List::stream)
+        .anyMatch(it -> it.name().equals(volume));
   }
 
   /** Returns the names of those that the task's container writes to. */

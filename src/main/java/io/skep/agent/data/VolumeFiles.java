@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeFiles implements VolumeDisk {
   private static final String DISK_FILE = "skep-disk-id";
-  private static final String MARK_FILE = "skep-volume.json";
+
+  /** The name of the file with a volume's ID. */
+  public static final String MARK_FILE = "skep-volume.json";
+
   private static final String DATA = "_data";
   private static final Duration FOLDER_CACHE_TIME = Duration.ofMinutes(1);
 

@@ -7,6 +7,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
 import io.skep.files.Directories;
+import io.skep.model.data.ExpectedVolume;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AgentQuestion.AdoptVolumes;
@@ -19,6 +20,7 @@ import io.skep.protocol.VolumeCargo;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +28,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out the leader's orders and passes for moves of local volumes. Thread-safe. */
 public final class VolumeMoves implements Carrier<VolumeCargo> {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeMoves.class);
   private static final int MOST_ORDERS = 16;
   private static final String BUSY = "the node is still at work on an earlier step of the move";
 
@@ -44,6 +49,9 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   /** Held while volumes change their names, as two moves can be about one volume. */
   private final Object naming = new Object();
+
+  /** The adopted volumes that need no more calls to the engine; guarded by {@link #naming}. */
+  private final Set<String> namedAlready = new HashSet<>();
 
   /**
    * Creates those of a node.
@@ -97,6 +105,28 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     return CompletableFuture.supplyAsync(
             () -> answerNow(question), Thread.ofPlatform().daemon().name("skep-volumes")::start)
         .whenComplete((_, _) -> orders.release());
+  }
+
+  /** Keeps adopted anonymous volumes from the engine's prune. Does not block, and never fails. */
+  public CompletableFuture<Void> keepAdopted(List<ExpectedVolume> expected) {
+    List<String> names = AdoptedVolumes.among(expected);
+    return names.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.runAsync(
+            () -> names.forEach(this::keepAdopted), Thread.ofVirtual().name("skep-volumes")::start);
+  }
+
+  private void keepAdopted(String name) {
+    try {
+      synchronized (naming) {
+        if (!namedAlready.contains(name)
+            && new AdoptedVolumes(new HostVolumes(engine, calls)).rename(name)) {
+          namedAlready.add(name);
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("volume {} stays anonymous: {}", name, e.toString());
+    }
   }
 
   private AgentAnswer answerNow(AgentQuestion.AboutMove question) {

@@ -1,0 +1,51 @@
+package io.skep.agent.move;
+
+import io.skep.agent.data.VolumeFiles;
+import io.skep.files.AtomicFile;
+import io.skep.model.data.ExpectedVolume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Turns the anonymous volumes that services have adopted into named ones of the same name, so that
+ * {@code docker volume prune} at the engine's own socket passes over them. A label cannot be taken
+ * from a volume, so its files wait in another one while it is made anew. That is possible only
+ * while no container refers to it, which is also when a prune could take it. Blocks.
+ */
+record AdoptedVolumes(HostVolumes host) {
+  private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
+  private static final String KIND = "kept";
+  private static final String TOKEN = "adopted";
+
+  /** Returns the volumes that services need, and whose names the engine has made up. */
+  static List<String> among(List<ExpectedVolume> expected) {
+    return expected.stream()
+        .filter(it -> it.spared() && !it.claimed())
+        .map(ExpectedVolume::name)
+        .filter(name -> name.matches("[0-9a-f]{64}"))
+        .toList();
+  }
+
+  /** Makes a volume a named one, or finishes that after a crash. Returns whether it is one now. */
+  boolean rename(String name) throws IOException {
+    Path mark = host.folder().resolve(name).resolve(VolumeFiles.MARK_FILE);
+    byte[] id = null;
+    if (host.find(name).filter(it -> it.labels().containsKey(ANONYMOUS_LABEL)).isPresent()
+        && host.users(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
+      id = Files.exists(mark) ? Files.readAllBytes(mark) : null;
+      host.setAside(name, KIND, TOKEN);
+    }
+    Optional<String> waiting = host.lastAside(name, KIND, TOKEN);
+    if (waiting.isPresent() && host.isEmpty(name)) {
+      host.restore(waiting.get(), name, TOKEN);
+      if (id != null) {
+        AtomicFile.replace(mark, id, AtomicFile.PRIVATE);
+      }
+    }
+    return !host.isEmpty(name)
+        && host.find(name).filter(it -> !it.labels().containsKey(ANONYMOUS_LABEL)).isPresent();
+  }
+}
