@@ -13,7 +13,7 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
-import io.skep.model.data.VolumeUser;
+import io.skep.model.data.SlotUse;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
@@ -298,7 +298,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Returns these homes after the event with this index has called a slot back to a host. */
-  DataHomes returned(VolumeUser user, String volume, DataHost host, long index) {
+  DataHomes returned(SlotUse user, String volume, DataHost host, long index) {
     SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
     SlotData.Home there =
         new SlotData.Home(

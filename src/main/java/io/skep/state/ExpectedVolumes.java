@@ -6,8 +6,8 @@ import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.Program;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -79,7 +79,7 @@ public record ExpectedVolumes(LocalData data) {
    * A prune spares a current copy that the service or its rollback mounts. It spares an old copy
    * that the service has left unasked, or whose current copy cannot be seen.
    */
-  private boolean isSpared(VolumeRecord record, VolumeUser user) {
+  private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
     if (service == null || DataPolicy.of(service.spec()) instanceof DataPolicy.Freely) {
       return false;
@@ -106,9 +106,9 @@ public record ExpectedVolumes(LocalData data) {
         : ExpectedVolume.Sharing.TASKS;
   }
 
-  private List<ServiceSpec> specs(List<VolumeUser> users) {
+  private List<ServiceSpec> specs(List<SlotUse> users) {
     return users.stream()
-        .map(VolumeUser::service)
+        .map(SlotUse::service)
         .distinct()
         .flatMap(name -> data.service(name).stream())
         .map(Service::spec)

@@ -7,8 +7,8 @@ import io.skep.model.DataHost;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
@@ -68,16 +68,16 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the home that a user's slot has for its mount; empty for a global service. */
-  public Optional<SlotData.Home> home(VolumeUser user) {
+  public Optional<SlotData.Home> home(SlotUse user) {
     SlotData slot =
         view.shared().homes().of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
     return slot.of(List.of(user.source())).stream().findFirst();
   }
 
   /** Whether a volume is the copy that counts for one of its users. */
-  public boolean isCurrent(VolumeRecord record, VolumeUser user) {
+  public boolean isCurrent(VolumeRecord record, SlotUse user) {
     return record.original().isEmpty()
-        && (user.slot() == VolumeUser.GLOBAL
+        && (user.slot() == SlotUse.GLOBAL
             || home(user)
                 .filter(
                     home ->
@@ -89,31 +89,31 @@ public record LocalData(SwarmView view) {
 
   /** Whether only global services have used a volume, on a host that has left the swarm. */
   public boolean isOfRemovedHost(VolumeRecord record) {
-    return record.users().stream().allMatch(user -> user.slot() == VolumeUser.GLOBAL)
+    return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
         && view.node(node(record.host())).isEmpty();
   }
 
   /** Returns the users whose current copy a volume is. Their services may be removed. */
-  public List<VolumeUser> currentUsers(VolumeRecord record) {
+  public List<SlotUse> currentUsers(VolumeRecord record) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();
   }
 
   /** Returns the current users whose services would miss the volume, at 0 replicas too. */
-  public List<VolumeUser> needing(VolumeRecord record) {
+  public List<SlotUse> needing(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::wants).toList();
   }
 
   /** Whether the user's service exists, still has the mount, and does not do without its data. */
-  public boolean wants(VolumeUser user) {
+  public boolean wants(SlotUse user) {
     return service(user.service())
         .map(Service::spec)
         .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely) && mounts(spec, user))
         .isPresent();
   }
 
-  static boolean mounts(@Nullable ServiceSpec spec, VolumeUser user) {
+  static boolean mounts(@Nullable ServiceSpec spec, SlotUse user) {
     TaskSpec task = spec == null ? null : spec.taskTemplate();
-    if (spec == null || task == null || spec.isGlobal() != (user.slot() == VolumeUser.GLOBAL)) {
+    if (spec == null || task == null || spec.isGlobal() != (user.slot() == SlotUse.GLOBAL)) {
       return false;
     }
     return user.source().equals(AnonymousVolumes.SOURCE)
@@ -122,7 +122,7 @@ public record LocalData(SwarmView view) {
   }
 
   /** Whether a user has lost data of this volume, and nobody has mended or accepted that. */
-  public boolean hasOpenLoss(VolumeRecord record, VolumeUser user) {
+  public boolean hasOpenLoss(VolumeRecord record, SlotUse user) {
     return switch (user.loss()) {
       case NONE -> false;
       case LEFT -> record.state().needsProtection() && wants(user) && !isCurrent(record, user);
@@ -131,9 +131,9 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the current copy of the user of an old copy; empty if its slot has none. */
-  public Optional<VolumeRecord> currentCopy(VolumeRecord old, VolumeUser user) {
+  public Optional<VolumeRecord> currentCopy(VolumeRecord old, SlotUse user) {
     Optional<NodeId> node =
-        user.slot() == VolumeUser.GLOBAL
+        user.slot() == SlotUse.GLOBAL
             ? Optional.of(node(old.host()))
             : home(user).map(home -> node(home.host()));
     String name =
@@ -192,7 +192,7 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the policy of a user's service; the default one if that is removed. */
-  public DataPolicy policy(VolumeUser user) {
+  public DataPolicy policy(SlotUse user) {
     return service(user.service()).map(it -> view.dataPolicy(it.spec())).orElse(DataPolicy.DEFAULT);
   }
 
@@ -201,14 +201,14 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the tasks of a user's slot that run or may still run. */
-  public Stream<Task> tasks(VolumeRecord record, VolumeUser user) {
+  public Stream<Task> tasks(VolumeRecord record, SlotUse user) {
     return view.serviceNamed(user.service()).stream()
         .flatMap(id -> view.tasksOf(id).stream().sorted())
         .map(id -> view.task(id).orElseThrow().value())
         .filter(Task::isRunnable)
         .filter(
             task ->
-                user.slot() == VolumeUser.GLOBAL
+                user.slot() == SlotUse.GLOBAL
                     ? node(record.host()).equals(task.nodeId())
                     : task.slot() == user.slot());
   }

@@ -17,9 +17,9 @@ import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.SlotUse.Loss;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
-import io.skep.model.data.VolumeUser.Loss;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
@@ -104,7 +104,7 @@ final class VolumeRecordFold {
     if (node == null || service == null || view.node(node).isEmpty()) {
       return;
     }
-    long slot = service.spec().isGlobal() ? VolumeUser.GLOBAL : task.slot();
+    long slot = service.spec().isGlobal() ? SlotUse.GLOBAL : task.slot();
     Optional<ContainerStatus> container = Optional.ofNullable(status.containerStatus());
     List<String> remote = container.map(ContainerStatus::remoteVolumes).orElse(List.of());
     Map<String, String> sources = new TreeMap<>();
@@ -126,16 +126,16 @@ final class VolumeRecordFold {
                 before,
                 task,
                 take(data().host(node), name),
-                new VolumeUser(service.name(), id, slot, source, Loss.NONE)));
+                new SlotUse(service.name(), id, slot, source, Loss.NONE)));
   }
 
   /** Notes the user of a volume, and the copies that its slot has left for this one. */
-  private void used(SwarmView before, Task task, VolumeRecord record, VolumeUser user) {
+  private void used(SwarmView before, Task task, VolumeRecord record, SlotUse user) {
     LocalData earlier = new LocalData(before);
     Loss had =
         record.users().stream()
             .filter(user::sameAs)
-            .map(VolumeUser::loss)
+            .map(SlotUse::loss)
             .findFirst()
             .orElse(Loss.NONE);
     boolean isBack = had == Loss.LEFT && data().isCurrent(record, user);
@@ -147,7 +147,7 @@ final class VolumeRecordFold {
     if (next.state() == CopyState.GIVEN_UP) {
       next = next.with(next.content().with("", CopyState.UNKNOWN, "")); // The task may write now.
     }
-    put(user.slot() == VolumeUser.GLOBAL ? next : next.ownedBy(task.serviceLabels()));
+    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(task.serviceLabels()));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = isBack && task.isMadeByUpdate();
     if (!isRepair
@@ -180,8 +180,7 @@ final class VolumeRecordFold {
               // A later move may have brought the data back, and the node then leaves them alone.
               .filter(
                   old ->
-                      data().currentUsers(old).stream()
-                          .allMatch(it -> it.slot() == VolumeUser.GLOBAL))
+                      data().currentUsers(old).stream().allMatch(it -> it.slot() == SlotUse.GLOBAL))
               .toList()
               .forEach(old -> setAside(old.host(), old.name(), kept.names().get(old.name())));
       case MoveEvent.CopyDiscarded discarded ->
@@ -208,9 +207,7 @@ final class VolumeRecordFold {
     VolumeRecord copy = old.on(to).with(VolumeRecord.Content.of(old.state()));
     put(
         copy.withUsers(
-            data().currentUsers(copy).stream()
-                .filter(it -> it.slot() != VolumeUser.GLOBAL)
-                .toList()));
+            data().currentUsers(copy).stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList()));
     put(withoutLoss(old));
   }
 
@@ -283,16 +280,16 @@ final class VolumeRecordFold {
     }
   }
 
-  private VolumeUser rebound(VolumeUser user) {
+  private SlotUse rebound(SlotUse user) {
     ServiceId id = view.serviceNamed(user.service()).orElse(user.serviceId());
-    return new VolumeUser(user.service(), id, user.slot(), user.source(), user.loss());
+    return new SlotUse(user.service(), id, user.slot(), user.source(), user.loss());
   }
 
   /** A slot loses the home of a mount together with the last volume that it has there. */
   private void forget(VolumeRecord record) {
-    List<VolumeUser> users = data().currentUsers(record);
+    List<SlotUse> users = data().currentUsers(record);
     remove(record);
-    for (VolumeUser user : users) {
+    for (SlotUse user : users) {
       if (data().of(user.service()).stream()
           .noneMatch(other -> data().currentUsers(other).stream().anyMatch(user::sameAs))) {
         homes(homes -> homes.without(user.service(), user.slot(), user.source()::equals));
@@ -303,7 +300,7 @@ final class VolumeRecordFold {
   private void returned(DataEvent.SlotsReturned event) {
     event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
     for (DataEvent.Returned each : event.volumes()) {
-      VolumeUser user = each.user();
+      SlotUse user = each.user();
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
       copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
       VolumeRecord record = take(event.host(), each.volume());
@@ -317,7 +314,7 @@ final class VolumeRecordFold {
     }
   }
 
-  private void accept(String service, Predicate<VolumeUser> which) {
+  private void accept(String service, Predicate<SlotUse> which) {
     for (VolumeRecord record : data().of(service)) {
       put(
           record.mapUsers(

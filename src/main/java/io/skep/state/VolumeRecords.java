@@ -2,8 +2,8 @@ package io.skep.state;
 
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.LocalVolumes;
 import java.util.Comparator;
 import java.util.List;
@@ -86,13 +86,13 @@ public record VolumeRecords(
           VolumeRecord record =
               all.named(home.volume())
                   .getOrDefault(home.node(), VolumeRecord.of(home.volume(), home.host()));
-          VolumeUser user =
-              new VolumeUser(
+          SlotUse user =
+              new SlotUse(
                   service,
                   LocalData.UNKNOWN_SERVICE,
                   slot.getKey(),
                   home.source(),
-                  VolumeUser.Loss.NONE);
+                  SlotUse.Loss.NONE);
           if (!home.isNamed()
               && LocalVolumes.isName(home.volume())
               && record.users().stream().noneMatch(user::sameAs)) {

@@ -12,8 +12,8 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.entity.data.DataEvent;
 import io.skep.model.Failures;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.orchestrator.data.CopyRemoval;
 import io.skep.protocol.AgentQuestion;
 import io.skep.state.LocalData;
@@ -77,7 +77,7 @@ record CopyPruning(Gate gate) implements Handler {
               ObjectNode json =
                   new DataJson(data, request.isDryRun() ? surveys : Map.of()).copy(copy);
               copy.users().stream()
-                  .map(VolumeUser::slotName)
+                  .map(SlotUse::slotName)
                   .distinct()
                   .forEach(json.putArray("slots")::add);
               String obstacle =

@@ -6,8 +6,8 @@ import io.skep.api.http.Json;
 import io.skep.diagnosis.verdict.DataFault;
 import io.skep.model.NodeId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.state.LocalData;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   /** Returns the entries of the current copies among these records, each with its old ones. */
-  List<ObjectNode> list(List<VolumeRecord> records, Predicate<VolumeUser> shown) {
+  List<ObjectNode> list(List<VolumeRecord> records, Predicate<SlotUse> shown) {
     Map<VolumeRecord, List<VolumeRecord>> entries = new LinkedHashMap<>();
     records.stream()
         .filter(record -> data.currentUsers(record).stream().anyMatch(shown))
@@ -46,8 +46,8 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   }
 
   private ObjectNode entry(
-      VolumeRecord record, List<VolumeRecord> older, Predicate<VolumeUser> shown) {
-    List<VolumeUser> users = data.currentUsers(record).stream().filter(shown).toList();
+      VolumeRecord record, List<VolumeRecord> older, Predicate<SlotUse> shown) {
+    List<SlotUse> users = data.currentUsers(record).stream().filter(shown).toList();
     ObjectNode json = copy(record).put("id", record.content().id());
     json.put(
         "policy",
@@ -57,14 +57,14 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
             .distinct()
             .collect(Collectors.joining(", ")));
     ArrayNode slots = json.putArray("users");
-    for (VolumeUser user : users) {
+    for (SlotUse user : users) {
       ObjectNode slot =
           slots
               .addObject()
               .put("service", user.service())
               .put("name", user.slotName())
               .put("exists", data.service(user.service()).isPresent());
-      if (user.slot() != VolumeUser.GLOBAL) {
+      if (user.slot() != SlotUse.GLOBAL) {
         slot.put("slot", user.slot());
       }
     }
@@ -79,7 +79,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                             .anyMatch(
                                 user ->
                                     shown.test(user)
-                                        && user.loss() == VolumeUser.Loss.LEFT
+                                        && user.loss() == SlotUse.Loss.LEFT
                                         && data.hasOpenLoss(old, user)))));
     Optional<DataFault> fault =
         Stream.concat(Stream.of(record), older.stream())

@@ -21,8 +21,8 @@ import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.display.PlainText;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.orchestrator.data.DataRepairs;
@@ -73,7 +73,7 @@ public record DataRoutes(Gate gate) {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     LocalData data = new LocalData(source.get());
     String service = request.query().text("service");
-    Predicate<VolumeUser> shown =
+    Predicate<SlotUse> shown =
         user ->
             (service.isEmpty() || service.equals(user.service()))
                 && request.shows(

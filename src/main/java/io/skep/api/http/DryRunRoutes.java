@@ -13,6 +13,10 @@ final class DryRunRoutes {
           "/skep/v1/services/{id}/promote",
           "/skep/v1/stacks/{id}/promote",
           "/skep/v1/rebalance",
+          "/skep/v1/services/{id}/data/start-empty",
+          "/skep/v1/services/{id}/data/return",
+          "/skep/v1/services/{id}/data/accept",
+          "/skep/v1/data/prune",
           "/skep/v1/stacks/{id}/deploy",
           "/skep/v1/deployments/{id}/undo");
 

@@ -1,8 +1,8 @@
 package io.skep.diagnosis.verdict;
 
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.DataPolicy;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.orchestrator.data.RecordUpdates;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param next the commands that mend or accept it; the one that keeps most data comes last
  */
 public record DataFault(
-    String code, VolumeRecord volume, VolumeUser user, String reason, List<String> next) {
+    String code, VolumeRecord volume, SlotUse user, String reason, List<String> next) {
   public static final String MISSING = "data-missing";
   public static final String SECOND_WRITER = "second-writer";
   public static final String LEFT = "data-left";
@@ -45,9 +45,9 @@ public record DataFault(
   }
 
   /** Returns the worst fault that a volume means for one of its users. */
-  public static Optional<DataFault> of(LocalData data, VolumeRecord record, VolumeUser user) {
+  public static Optional<DataFault> of(LocalData data, VolumeRecord record, SlotUse user) {
     List<String> writers = record.content().secondWriters();
-    if (!record.state().isLost() && writers.isEmpty() && user.loss() == VolumeUser.Loss.NONE) {
+    if (!record.state().isLost() && writers.isEmpty() && user.loss() == SlotUse.Loss.NONE) {
       return Optional.empty();
     }
     String volume = "volume %s on %s".formatted(record.name(), record.host().hostname());
@@ -100,8 +100,7 @@ public record DataFault(
             Stream.concat(Stream.of(accept), goBack(data, user)).toList()));
   }
 
-  private static DataFault lost(
-      LocalData data, VolumeRecord record, VolumeUser user, String volume) {
+  private static DataFault lost(LocalData data, VolumeRecord record, SlotUse user, String volume) {
     List<String> next = new ArrayList<>(List.of(startEmpty(user.slotName())));
     goBack(data, user).forEach(next::add);
     String reason =
@@ -129,7 +128,7 @@ public record DataFault(
         next);
   }
 
-  private static Stream<String> goBack(LocalData data, VolumeUser user) {
+  private static Stream<String> goBack(LocalData data, SlotUse user) {
     return DataRepairs.olderCopies(data, user.service(), user.slot()).stream()
         .limit(1)
         .map(_ -> "skep data return " + user.slotName() + "  # goes back to an older copy");

@@ -3,8 +3,8 @@ package io.skep.entity.data;
 import io.skep.model.DataHost;
 import io.skep.model.Immutable;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import java.util.List;
 import java.util.Map;
 
@@ -104,7 +104,7 @@ public sealed interface DataEvent {
    *
    * @param copy the name under which its files were kept; that of the volume if they had no other
    */
-  record Returned(VolumeUser user, String volume, String copy) {}
+  record Returned(SlotUse user, String volume, String copy) {}
 
   /** An operator accepts that a service has left or lost data. */
   record LossAccepted(String service) implements DataEvent {

@@ -21,7 +21,7 @@ public record VolumeRecord(
     DataHost host,
     String original,
     Content content,
-    List<VolumeUser> users,
+    List<SlotUse> users,
     Map<String, String> owner,
     long version) {
 
@@ -85,7 +85,7 @@ public record VolumeRecord(
 
   /** Returns the names of the services of its users, sorted. */
   public List<String> services() {
-    return users.stream().map(VolumeUser::service).distinct().sorted().toList();
+    return users.stream().map(SlotUse::service).distinct().sorted().toList();
   }
 
   public VolumeRecord with(Content next) {
@@ -93,8 +93,8 @@ public record VolumeRecord(
   }
 
   /** Returns the record with this user in place of the same one, or as a new one. */
-  public VolumeRecord with(VolumeUser user) {
-    List<VolumeUser> all = new ArrayList<>(users);
+  public VolumeRecord with(SlotUse user) {
+    List<SlotUse> all = new ArrayList<>(users);
     all.replaceAll(each -> each.sameAs(user) ? user : each);
     if (!all.contains(user)) {
       all.add(user);
@@ -102,12 +102,12 @@ public record VolumeRecord(
     return withUsers(all);
   }
 
-  public VolumeRecord withUsers(List<VolumeUser> next) {
+  public VolumeRecord withUsers(List<SlotUse> next) {
     return new VolumeRecord(name, host, original, content, next, owner, version);
   }
 
   /** Returns the record with each user changed by a function. */
-  public VolumeRecord mapUsers(UnaryOperator<VolumeUser> change) {
+  public VolumeRecord mapUsers(UnaryOperator<SlotUse> change) {
     return withUsers(users.stream().map(change).toList());
   }
 

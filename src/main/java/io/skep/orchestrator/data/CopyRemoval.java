@@ -2,8 +2,8 @@ package io.skep.orchestrator.data;
 
 import io.skep.model.NodeId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.state.LocalData;
 import java.util.List;
@@ -44,7 +44,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
    */
   public Optional<String> obstacle(Map<NodeId, VolumeSurvey> surveys) {
     NodeId node = data.node(copy.host());
-    for (VolumeUser user : copy.users()) {
+    for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
       if (data.hasOpenLoss(copy, user)) {

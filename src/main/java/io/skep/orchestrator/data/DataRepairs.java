@@ -7,8 +7,8 @@ import io.skep.entity.task.Task;
 import io.skep.model.DataHost;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.orchestrator.move.DataGroup;
 import io.skep.scheduler.MoveTargets;
@@ -57,7 +57,7 @@ public record DataRepairs(LocalData data, Service service) {
             record ->
                 record.state().needsProtection()
                     && !record.state().isLost()
-                    && slot != VolumeUser.GLOBAL)
+                    && slot != SlotUse.GLOBAL)
         .filter(
             record ->
                 users(record, service, slot)
@@ -66,8 +66,7 @@ public record DataRepairs(LocalData data, Service service) {
         .toList();
   }
 
-  private static Stream<VolumeUser> users(
-      VolumeRecord record, String service, @Nullable Long slot) {
+  private static Stream<SlotUse> users(VolumeRecord record, String service, @Nullable Long slot) {
     return record.users().stream()
         .filter(user -> user.service().equals(service) && (slot == null || user.slot() == slot));
   }
@@ -143,7 +142,7 @@ public record DataRepairs(LocalData data, Service service) {
           .forEach(
               user ->
                   effects.add(
-                      (user.loss() == VolumeUser.Loss.LEFT
+                      (user.loss() == SlotUse.Loss.LEFT
                               ? "%s goes on without the data in volume %s on %s. A prune may then remove that copy."
                               : "%s goes on without the data that volume %s on %s has lost.")
                           .formatted(user.slotName(), record.name(), record.host().hostname())));
@@ -165,8 +164,8 @@ public record DataRepairs(LocalData data, Service service) {
     List<Long> slots =
         data.of(service.name()).stream()
             .flatMap(record -> users(record, service.name(), asked))
-            .map(VolumeUser::slot)
-            .filter(it -> it != VolumeUser.GLOBAL)
+            .map(SlotUse::slot)
+            .filter(it -> it != SlotUse.GLOBAL)
             .distinct()
             .sorted()
             .toList();
@@ -216,7 +215,7 @@ public record DataRepairs(LocalData data, Service service) {
     }
     DataHost host = data.host(node);
     List<VolumeRecord> current = current(slot);
-    List<VolumeUser> together =
+    List<SlotUse> together =
         current.stream().flatMap(record -> data.needing(record).stream()).toList();
     Map<String, VolumeRecord> latest = new TreeMap<>();
     (copies.isEmpty()
@@ -227,7 +226,7 @@ public record DataRepairs(LocalData data, Service service) {
     latest.forEach(
         (name, copy) ->
             copy.users().stream()
-                .filter(user -> user.slot() != VolumeUser.GLOBAL)
+                .filter(user -> user.slot() != SlotUse.GLOBAL)
                 .filter(
                     user ->
                         (user.service().equals(service.name()) && user.slot() == slot)
@@ -236,7 +235,7 @@ public record DataRepairs(LocalData data, Service service) {
                     user ->
                         volumes.add(
                             new DataEvent.Returned(
-                                user.with(VolumeUser.Loss.NONE), name, copy.name()))));
+                                user.with(SlotUse.Loss.NONE), name, copy.name()))));
     Optional<String> obstacle =
         volumes.isEmpty() ? Optional.of("it has no older copy") : obstacle(node, volumes, current);
     if (obstacle.isPresent()) {
@@ -271,7 +270,7 @@ public record DataRepairs(LocalData data, Service service) {
       return Optional.of("a move of its volumes is under way; see skep data ls");
     }
     for (DataEvent.Returned each : volumes) {
-      Optional<VolumeUser> other =
+      Optional<SlotUse> other =
           data.find(node, each.volume()).filter(_ -> !each.copy().equals(each.volume())).stream()
               .flatMap(record -> data.needing(record).stream())
               .filter(user -> volumes.stream().noneMatch(it -> it.user().sameAs(user)))
@@ -298,9 +297,9 @@ public record DataRepairs(LocalData data, Service service) {
                 .toList());
   }
 
-  private static String names(List<VolumeUser> users) {
+  private static String names(List<SlotUse> users) {
     return users.stream()
-        .map(VolumeUser::slotName)
+        .map(SlotUse::slotName)
         .distinct()
         .sorted()
         .collect(Collectors.joining(", "));

@@ -7,9 +7,9 @@ import io.skep.entity.task.Task;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeFinding;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.spec.DataPolicy;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
@@ -143,7 +143,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
   }
 
   /** Whether the user's service was created after the volume was last seen. */
-  private boolean isInherited(VolumeUser user) {
+  private boolean isInherited(SlotUse user) {
     return data.view().serviceNamed(user.service()).filter(user.serviceId()::equals).isEmpty();
   }
 
@@ -157,9 +157,9 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
     if (!record.state().isLost() || record.state() == CopyState.MOVED) {
       return Optional.empty();
     }
-    List<VolumeUser> users = data.needing(record);
+    List<SlotUse> users = data.needing(record);
     Duration longest = Duration.ZERO;
-    for (VolumeUser user : users) {
+    for (SlotUse user : users) {
       if (!(data.policy(user) instanceof DataPolicy.After(Duration wait))) {
         return Optional.empty();
       }

@@ -6,8 +6,8 @@ import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeUser;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
@@ -77,7 +77,7 @@ final class MoveObstacles {
                 data.currentUsers(record).stream()
                     .filter(
                         user ->
-                            user.slot() != VolumeUser.GLOBAL
+                            user.slot() != SlotUse.GLOBAL
                                 && data.service(user.service()).isPresent())
                     .map(
                         user ->

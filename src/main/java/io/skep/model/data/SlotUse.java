@@ -9,7 +9,7 @@ import io.skep.model.ServiceId;
  * @param slot {@link #GLOBAL} for the task of a global service on the volume's node
  * @param source the name of the volume in the spec, which may be a template
  */
-public record VolumeUser(String service, ServiceId serviceId, long slot, String source, Loss loss) {
+public record SlotUse(String service, ServiceId serviceId, long slot, String source, Loss loss) {
   public static final long GLOBAL = -1;
 
   /** How the slot has lost data without anybody accepting it. The stored names never change. */
@@ -24,12 +24,12 @@ public record VolumeUser(String service, ServiceId serviceId, long slot, String 
   }
 
   /** Whether both are the same mount of the same slot. */
-  public boolean sameAs(VolumeUser other) {
+  public boolean sameAs(SlotUse other) {
     return service.equals(other.service) && slot == other.slot && source.equals(other.source);
   }
 
-  public VolumeUser with(Loss other) {
-    return new VolumeUser(service, serviceId, slot, source, other);
+  public SlotUse with(Loss other) {
+    return new SlotUse(service, serviceId, slot, source, other);
   }
 
   /** Returns the name of the slot, such as {@code db.1}; that of the service without a number. */
