@@ -1,6 +1,8 @@
 package io.skep.agent;
 
 import io.skep.agent.csi.VolumeDrivers;
+import io.skep.agent.data.VolumeDisk;
+import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.EngineException;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,8 @@ public final class SteppedAgent {
   private VolumeDrivers drivers = VolumeDrivers.NONE;
   private NodeVolumes volumes;
   private TaskWork work;
+  private @Nullable TaskGate gate;
+  private final Set<TaskId> held = new HashSet<>();
   private int lives;
   private DispatcherSession link;
 
@@ -96,6 +101,11 @@ public final class SteppedAgent {
   public void install(VolumeDrivers installed) {
     drivers = installed;
     begin();
+  }
+
+  /** Leads its tasks through a gate of local volumes. */
+  public void install(VolumeGate volumeGate, VolumeDisk volumeDisk) {
+    gate = new TaskGate(engine, volumeGate, volumeDisk);
   }
 
   /** Answers a question about a cluster volume. */
@@ -246,6 +256,7 @@ public final class SteppedAgent {
       case TaskPlan.Rest rest -> false;
       case TaskPlan.Start start -> due.contains(id);
       case TaskPlan.Look look -> due.contains(id);
+      case TaskPlan.Prepare _ -> due.contains(id) || !held.contains(id);
       default -> true;
     };
   }
@@ -279,21 +290,37 @@ public final class SteppedAgent {
     return switch (TaskPlan.next(task.desired(), record.state())) {
       case TaskPlan.Rest rest -> List.of();
       case TaskPlan.Enter enter -> enter(record, enter);
-      case TaskPlan.Prepare prepare -> result(record, work.create(task));
+      case TaskPlan.Prepare prepare -> create(record);
       case TaskPlan.Start start -> start(record);
       case TaskPlan.Look look -> result(record, work.look(task));
       case TaskPlan.ShutDown shutDown -> result(record, work.shutDown(task));
     };
   }
 
+  private List<TaskStatus> create(TaskRecord record) {
+    AssignedTask task = record.task();
+    Optional<String> obstacle = gate == null ? Optional.empty() : gate.beforeCreate(task);
+    var _ = obstacle.isPresent() ? held.add(task.id()) : held.remove(task.id());
+    return obstacle
+        .map(why -> waiting(record, why))
+        .orElseGet(() -> result(record, work.create(task)));
+  }
+
+  private List<TaskStatus> waiting(TaskRecord record, String why) {
+    return List.of(work.statuses().waiting(record.status(), why));
+  }
+
   private List<TaskStatus> start(TaskRecord record) {
+    Supplier<List<TaskStatus>> step =
+        () -> result(record, work.start(record.task(), record.hasContainer()));
     AssignedTask task = record.task();
     List<ContainerSummary> containers = OneWriter.applies(task) ? engine.list(Map.of()) : List.of();
     return new OneWriter(id -> isWanted(new TaskId(id)), Set.of())
         .obstacle(task, containers)
         .filter(_ -> engine.inspect(task.name()).filter(ContainerView::started).isEmpty())
-        .map(found -> List.of(work.statuses().waiting(record.status(), found.message())))
-        .orElseGet(() -> result(record, work.start(task, record.hasContainer())));
+        .map(found -> waiting(record, found.message()))
+        .orElseGet(
+            () -> gate == null ? step.get() : gate.start(task, step, why -> waiting(record, why)));
   }
 
   /** Whether the managers want this node to run the task, as far as it has heard. */

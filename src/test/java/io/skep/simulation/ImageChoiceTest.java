@@ -320,7 +320,7 @@ final class ImageChoiceTest {
 
   @Test
   void duringAnUpgradeAnImageGoesByItsNameAndABuildIsRefused() {
-    BuildBench earlier = new BuildBench(Seeds.generator(1), Release.CURRENT.format() - 1);
+    BuildBench earlier = new BuildBench(Seeds.generator(1), Release.THIRD.format());
     Stream.of("m1", "n1", "n2", "n3").forEach(host -> earlier.build(host, ONE));
     earlier.stacks.deploy(SHOP);
     assertThat(earlier.image()).isEqualTo("shop:latest");

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The local volumes of all hosts, with the laws of moves. It sees what containers write, and knows
  * from the log alone which copy counts.
  */
-final class SimulatedDisks {
+final class SimulatedDisks implements MoveDisks {
   static final String ONE_COPY = "a container uses only the copy that counts";
   static final String WHOLE = "the copy that counts has every write";
   static final String KEPT = "a slot starts without its data only if the log says so";
@@ -140,7 +140,8 @@ final class SimulatedDisks {
     leavers.clear();
   }
 
-  VolumeSurvey survey(SimulatedNode node, List<String> names) {
+  @Override
+  public VolumeSurvey survey(SimulatedNode node, List<String> names) {
     return new VolumeSurvey(
         names.stream()
             .map(
@@ -180,7 +181,8 @@ final class SimulatedDisks {
   }
 
   /** Copies at one moment; returns the error. It does not look for writers, as a node does. */
-  String copy(SimulatedNode from, SimulatedNode to, VolumeCargo cargo) {
+  @Override
+  public String copy(SimulatedNode from, SimulatedNode to, VolumeCargo cargo) {
     Staging staging = staging(to, cargo.move(), cargo.version()).orElse(null);
     if (staging == null || staging.closed || full.contains(to.id())) {
       return staging == null || staging.closed ? "it is too late" : "no space left";
@@ -191,8 +193,12 @@ final class SimulatedDisks {
     return "";
   }
 
-  /** Obeys an order; returns false if it cannot now. */
-  boolean obey(SimulatedNode node, AgentQuestion order) {
+  @Override
+  public Optional<Map<String, String>> obey(SimulatedNode node, AgentQuestion order) {
+    return obeys(node, order) ? Optional.of(Map.of()) : Optional.empty();
+  }
+
+  private boolean obeys(SimulatedNode node, AgentQuestion order) {
     return !full.contains(node.id())
         && switch (order) {
           case AgentQuestion.AdoptVolumes(String move, long version, List<String> names) ->

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Simulates the duty that carries out {@link MoveSteps}, for one term. What it has asked a node for
@@ -30,11 +31,11 @@ final class SimulatedMoves {
 
   private final SimulatedSwarm swarm;
   private final SimulatedLeader leader;
-  private final SimulatedDisks disks;
+  private final MoveDisks disks;
   private final Set<MoveId> busy = new HashSet<>();
   private final Map<Long, Duration> failingSince = new HashMap<>();
 
-  SimulatedMoves(SimulatedSwarm swarm, SimulatedLeader leader, SimulatedDisks disks) {
+  SimulatedMoves(SimulatedSwarm swarm, SimulatedLeader leader, MoveDisks disks) {
     this.swarm = swarm;
     this.leader = leader;
     this.disks = disks;
@@ -85,15 +86,14 @@ final class SimulatedMoves {
       }
       case MoveStep.Adopt(NodeId node) -> {
         AgentQuestion order = new AgentQuestion.AdoptVolumes(steps.name(), version, volumes);
-        return order(steps, node, order, steps.moved(Map.of()));
+        return order(steps, node, order, steps::moved);
       }
       case MoveStep.SetAside(NodeId node, int moved) -> {
         AgentQuestion order =
             new AgentQuestion.SetVolumesAside(
                 steps.name(moved), version, steps.move().spec().parts().get(moved).volumes(), "");
-        return order(steps, node, order, new MoveEvent.OldCopyKept(moved, Map.of()))
-            .filter(
-                next -> next.equals(MoveSteps.finish(new MoveEvent.OldCopyKept(moved, Map.of()))));
+        return order(steps, node, order, names -> new MoveEvent.OldCopyKept(moved, names))
+            .filter(next -> next instanceof MoveStep.Tell(MoveCommand.FinishPhase _));
       }
       case MoveStep.Discard(NodeId node) -> {
         AgentQuestion order =
@@ -104,7 +104,7 @@ final class SimulatedMoves {
                     reach(steps.move().spec().from().id())
                         .map(it -> disks.survey(it, volumes))
                         .orElse(null)));
-        return order(steps, node, order, new MoveEvent.CopyDiscarded(part, Map.of()));
+        return order(steps, node, order, kept -> new MoveEvent.CopyDiscarded(part, kept));
       }
     }
     return Optional.empty();
@@ -140,10 +140,13 @@ final class SimulatedMoves {
   }
 
   private Optional<MoveStep> order(
-      MoveSteps steps, NodeId node, AgentQuestion order, MoveEvent.Step done) {
-    boolean obeyed = reach(node).filter(it -> disks.obey(it, order)).isPresent();
-    return obeyed && !swarm.chance().in(swarm.weather().loss)
-        ? Optional.of(MoveSteps.finish(done))
+      MoveSteps steps,
+      NodeId node,
+      AgentQuestion order,
+      Function<Map<String, String>, MoveEvent.Step> done) {
+    Optional<Map<String, String>> names = reach(node).flatMap(it -> disks.obey(it, order));
+    return names.isPresent() && !swarm.chance().in(swarm.weather().loss)
+        ? Optional.of(MoveSteps.finish(done.apply(names.get())))
         : failure(steps, "it does not answer", false);
   }
 

@@ -2,6 +2,8 @@ package io.skep.simulation;
 
 import io.skep.agent.SteppedAgent;
 import io.skep.agent.csi.VolumeDrivers;
+import io.skep.agent.data.VolumeDisk;
+import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Fault;
@@ -225,6 +227,11 @@ final class SimulatedNode {
   void install(VolumeDrivers drivers, Runnable watcher) {
     agent.install(drivers);
     stepped = watcher;
+  }
+
+  /** Leads the host's tasks through a gate of local volumes. */
+  void install(VolumeGate gate, VolumeDisk disk) {
+    agent.install(gate, disk);
   }
 
   /** Answers a question about a cluster volume, which has arrived. */

@@ -1,0 +1,108 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** No ordinary command or fault costs a slot its rows unnoticed; and these laws notice defects. */
+@Tag("integration")
+final class CarelessOperatorLawsTest {
+  private record Defect(String law, Mutation mutation) {}
+
+  private static final List<Defect> DEFECTS =
+      List.of(
+          new Defect(
+              DataLedger.NEVER_EMPTY,
+              Mutation.of(
+                  "the gate holds no task back",
+                  "agent/data/VolumeGate",
+                  "lost.isPresent() && isHeld(request, volume)",
+                  "lost.isPresent() && !isHeld(request, volume)")),
+          new Defect(
+              DataLedger.ONE_WRITER,
+              Mutation.of(
+                  "the gate admits a second writer",
+                  "agent/data/VolumeGate",
+                  "if (other.isPresent()) {",
+                  "if (other.isPresent() && users.isEmpty()) {")),
+          new Defect(
+              DataLedger.SPARED,
+              Mutation.of(
+                  "a prune takes the current copy",
+                  "state/ExpectedVolumes",
+                  "return data.wants(user) || LocalData",
+                  "return !data.wants(user) && LocalData")),
+          new Defect(
+              DataLedger.REPORTED,
+              Mutation.of(
+                  "a slot leaves its data unnoticed",
+                  "state/VolumeRecordFold",
+                  "each.with(Loss.LEFT)",
+                  "each.with(Loss.NONE)")));
+
+  @Test
+  void allLawsHold() {
+    assertThat(events(60))
+        .contains("VolumeLost", "VolumeGivenUp", "DataMoved", "SecondWritersSeen");
+  }
+
+  @Test
+  @Tag("exhaustive")
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
+  void allLawsHoldInRareSituations() {
+    assertThat(events(Integer.getInteger("skep.simulation.seeds", 1_000)))
+        .contains(
+            "SlotReleased", "SlotsReturned", "LossAccepted", "VolumeDropped", "CopyDiscarded");
+  }
+
+  /** Tells the stories, and returns the types of their events. A broken one is shrunk first. */
+  private static Set<String> events(int seeds) {
+    Set<String> types = new TreeSet<>();
+    List<String> broken = new ArrayList<>();
+    long first = Long.getLong("skep.simulation.from", 1);
+    for (long seed = first; seed < first + seeds && broken.size() < 5; seed++) {
+      List<CarelessStory.Step> steps = CarelessStory.steps(seed);
+      Optional<Simulate.Broken> failure =
+          CarelessStory.run(
+              seed,
+              steps,
+              log ->
+                  log.forEach(it -> types.add(it.recorded().event().getClass().getSimpleName())));
+      if (failure.isPresent()) {
+        List<CarelessStory.Step> shortest = CarelessStory.shrink(seed, steps, failure.get().law());
+        broken.add(shortest + "\n" + CarelessStory.run(seed, shortest, _ -> {}).orElseThrow());
+      }
+    }
+    assertThat(String.join("\n\n", broken)).as("the shortest steps that break a law").isEmpty();
+    return types;
+  }
+
+  @Test
+  void everyDefectHasItsPlaceInTheSource() {
+    assertThat(DEFECTS)
+        .allSatisfy(defect -> assertThat(MutatedProduct.sources(defect.mutation())).isNotEmpty());
+  }
+
+  @Test
+  @Tag("exhaustive")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
+    for (Defect defect : DEFECTS) {
+      assertThat(
+              MutatedProduct.of(defect.mutation())
+                  .loadClass(CarelessStory.class.getName())
+                  .getMethod("breaks", String.class, long.class)
+                  .invoke(null, defect.law(), 200L))
+          .as(defect.mutation().name())
+          .isEqualTo(true);
+    }
+  }
+}

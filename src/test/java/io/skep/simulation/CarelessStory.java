@@ -1,0 +1,543 @@
+package io.skep.simulation;
+
+import io.skep.agent.csi.VolumeDrivers;
+import io.skep.agent.data.VolumeGate;
+import io.skep.agent.engine.ContainerRequest;
+import io.skep.agent.engine.ContainerView;
+import io.skep.entity.CommandResult;
+import io.skep.entity.data.DataEvent;
+import io.skep.entity.move.MoveCommand;
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.model.MoveId;
+import io.skep.model.NodeId;
+import io.skep.model.Release;
+import io.skep.model.ServiceId;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.Program;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.orchestrator.data.CopyRemoval;
+import io.skep.orchestrator.data.DataRepairs;
+import io.skep.orchestrator.move.DataGroup;
+import io.skep.orchestrator.move.MovePlan;
+import io.skep.state.LocalData;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import io.skep.testdata.Seeds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * A careless operator gives ordinary commands at any moment, while hosts, disks and leaders fail.
+ * {@link DataLedger} has the laws.
+ */
+public final class CarelessStory {
+  /** What the operator does, or what happens. */
+  enum Act {
+    UPDATE,
+    ROLL_BACK,
+    SCALE_TO_0,
+    SCALE_UP,
+    REMOVE,
+    DEPLOY,
+    DRAIN,
+    ACTIVATE,
+    MOVE,
+    CANCEL_MOVE,
+    PRUNE_AT_SKEP,
+    PRUNE_AT_ENGINE,
+    COMPOSE_UP,
+    COMPOSE_UP_AT_ENGINE,
+    COMPOSE_DOWN,
+    BOOT_WITHOUT_DISK,
+    BOOT_WITH_DISK,
+    REINSTALL,
+    POWER_OFF,
+    CUT_OFF,
+    KILL_TASK,
+    KILL_DAEMON,
+    KILL_LEADER,
+    START_EMPTY,
+    RETURN,
+    ACCEPT,
+    REMOVE_OLD_COPIES,
+    PEACE
+  }
+
+  /** One act, on the service and the host with these numbers, and the pause after it. */
+  record Step(Act act, int service, int host, int pauseMillis) {
+    @Override
+    public String toString() {
+      return "%s(%s, n%d) +%dms".formatted(act, KINDS.get(service).name(), host, pauseMillis);
+    }
+  }
+
+  private record Kind(String name, int replicas, String volume, String label, String value) {}
+
+  /** What can cost any service its rows, or give it a second writer. */
+  private static final Set<Act> DESTRUCTIVE =
+      Set.of(Act.PRUNE_AT_ENGINE, Act.COMPOSE_UP_AT_ENGINE, Act.BOOT_WITHOUT_DISK, Act.REINSTALL);
+
+  /** What can make a slot whose policy is a duration leave its rows. */
+  private static final Set<Act> ABSENCES = Set.of(Act.DRAIN, Act.POWER_OFF, Act.CUT_OFF);
+
+  private static final int HOSTS = 3;
+  private static final List<Kind> KINDS =
+      List.of(
+          new Kind("db", 1, "data", DataPolicy.LABEL, "never"),
+          new Kind("shop_db", 1, "shop_data", ComposeService.FORMAT_LABEL, "compose"),
+          new Kind("shard", 2, "shard-{{.Task.Slot}}", DataPolicy.LABEL, "20s"),
+          new Kind("agent", 0, "state", DataPolicy.LABEL, "never"));
+
+  private final SimulatedSwarm swarm;
+  private final HostDisks disks;
+  private final DataLedger ledger;
+  private final List<HostDisk> hosts = new ArrayList<>();
+  private final Map<String, Specs> specs = new HashMap<>();
+
+  private CarelessStory(long seed) {
+    swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
+    disks = new HostDisks(swarm);
+    ledger = new DataLedger(swarm, disks);
+    new Administrator(swarm).initialize(Release.CURRENT.format());
+  }
+
+  /** Draws the steps of a seed. A story keeps to few services and hosts, so that steps meet. */
+  static List<Step> steps(long seed) {
+    Chance chance = new Chance(Seeds.generator(seed));
+    int favourite = chance.below(KINDS.size());
+    return Stream.generate(
+            () ->
+                new Step(
+                    chance.any(Act.values()),
+                    chance.half() ? favourite : chance.below(KINDS.size()),
+                    chance.below(HOSTS),
+                    chance.any(0, 100, 1_500, 3_000, 8_000, 30_000)))
+        .limit(10 + chance.below(25))
+        .toList();
+  }
+
+  /** Whether one of the first seeds breaks this law. */
+  public static boolean breaks(String law, long seeds) {
+    return LongStream.rangeClosed(1, seeds)
+        .anyMatch(
+            seed -> run(seed, steps(seed), _ -> {}).filter(it -> it.law().equals(law)).isPresent());
+  }
+
+  /** Tells a story, and returns the law that it breaks. */
+  static Optional<Simulate.Broken> run(
+      long seed, List<Step> steps, Consumer<List<LoggedEvent>> log) {
+    CarelessStory story = new CarelessStory(seed);
+    try {
+      story.begin();
+      steps.forEach(story::take);
+      story.peace();
+      Replay.check(story.swarm.log().log(), story.swarm.view(), seed % 16 == 0);
+      log.accept(story.swarm.log().log());
+      return Optional.empty();
+    } catch (LawBroken e) {
+      return Optional.of(new Simulate.Broken(seed, e, story.swarm.trace().toString()));
+    }
+  }
+
+  /** Returns steps that break the same law, and of which none can be left out. */
+  static List<Step> shrink(long seed, List<Step> steps, String law) {
+    for (int i = steps.size() - 1; i >= 0; i--) {
+      List<Step> fewer = new ArrayList<>(steps);
+      fewer.remove(i);
+      if (run(seed, fewer, _ -> {}).filter(it -> it.law().equals(law)).isPresent()) {
+        return shrink(seed, fewer, law);
+      }
+    }
+    return steps;
+  }
+
+  private HostDisk join(int number) {
+    NodeSpec spec = Specs.node("active", Map.of());
+    HostDisk disk =
+        disks.add(
+            swarm.join(
+                number == 0 ? spec.withRole(NodeRole.MANAGER) : spec,
+                Specs.description("n" + number, 8).withRelease(Release.CURRENT)));
+    disk.node.install(VolumeDrivers.NONE, () -> ledger.writeIfStarted(disk));
+    return disk;
+  }
+
+  private void begin() {
+    IntStream.range(0, HOSTS).mapToObj(this::join).forEach(hosts::add);
+    swarm.run(Duration.ofSeconds(3));
+    for (Kind kind : KINDS) {
+      UpdateConfig update =
+          new UpdateConfig(1, 0, "continue", 0, 0, swarm.chance().any("start-first", "stop-first"));
+      specs.put(
+          kind.name(),
+          (kind.replicas() == 0
+                  ? Specs.global(kind.name())
+                  : Specs.replicated(kind.name(), kind.replicas()))
+              .image(Images.GOOD)
+              .update(update)
+              .restart("any", Duration.ZERO, 0, Duration.ZERO));
+      deploy(kind, it -> it);
+    }
+    swarm.run(Duration.ofSeconds(10));
+    swarm.weather().slowest = swarm.chance().any(5, 50, 500);
+  }
+
+  private void take(Step step) {
+    swarm.trace().word("step: " + step);
+    Kind kind = KINDS.get(step.service());
+    HostDisk host = hosts.get(step.host());
+    switch (step.act()) {
+      case UPDATE -> deploy(kind, Specs::forced);
+      case ROLL_BACK ->
+          swarm
+              .view()
+              .serviceNamed(kind.name())
+              .ifPresent(
+                  id ->
+                      swarm
+                          .users()
+                          .service(
+                              id,
+                              new ServiceCommand.RollBackService(
+                                  swarm.view().service(id).orElseThrow().value().revision(),
+                                  new UpdateStatus(
+                                      "rollback_started",
+                                      swarm.clock().instant(),
+                                      null,
+                                      "manually requested rollback")),
+                              swarm.user()));
+      case SCALE_TO_0 -> deploy(kind, it -> kind.replicas() == 0 ? it : it.replicas(0));
+      case SCALE_UP, DEPLOY ->
+          deploy(kind, it -> kind.replicas() == 0 ? it : it.replicas(kind.replicas()));
+      case REMOVE ->
+          swarm
+              .view()
+              .serviceNamed(kind.name())
+              .ifPresent(
+                  id ->
+                      swarm.users().service(id, new ServiceCommand.RemoveService(), swarm.user()));
+      case DRAIN -> makeAvailable(host, "drain");
+      case ACTIVATE -> makeAvailable(host, "active");
+      case MOVE -> move(kind);
+      case CANCEL_MOVE ->
+          swarm.view().shared().moves().newest().stream()
+              .limit(1)
+              .forEach(
+                  id ->
+                      swarm
+                          .users()
+                          .move(id, new MoveCommand.AbandonMove("cancelled"), swarm.user()));
+      case PRUNE_AT_SKEP, PRUNE_AT_ENGINE -> prune(host, step.act() == Act.PRUNE_AT_SKEP);
+      case COMPOSE_UP, COMPOSE_UP_AT_ENGINE -> composeUp(host, step.act() == Act.COMPOSE_UP);
+      case COMPOSE_DOWN -> composeDown(host);
+      case BOOT_WITHOUT_DISK, BOOT_WITH_DISK -> host.boot(step.act() == Act.BOOT_WITH_DISK);
+      case REINSTALL -> reinstall(step.host());
+      case POWER_OFF -> host.node.powerOff();
+      case CUT_OFF -> host.node.reachable(false);
+      case KILL_TASK -> host.node.crashOne();
+      case KILL_DAEMON -> host.node.restartAgent();
+      case KILL_LEADER -> swarm.killLeader();
+      case START_EMPTY -> repair(kind, it -> it.startEmpty(null));
+      case RETURN -> repair(kind, it -> it.goBack(1L, null));
+      case ACCEPT -> repair(kind, DataRepairs::accept);
+      case REMOVE_OLD_COPIES -> removeOldCopies();
+      case PEACE -> peace();
+    }
+    KINDS.stream()
+        .filter(
+            it ->
+                DESTRUCTIVE.contains(step.act())
+                    || (it.name().equals("shard") && ABSENCES.contains(step.act())))
+        .forEach(it -> ledger.mayHarm(it.name()));
+    swarm.run(Duration.ofMillis(step.pauseMillis()));
+    hosts.forEach(ledger::write);
+  }
+
+  private void deploy(Kind kind, UnaryOperator<Specs> how) {
+    ServiceSpec spec =
+        specs
+            .compute(kind.name(), (_, old) -> how.apply(old))
+            .mounting(Specs.volume(kind.volume()))
+            .withLabel(kind.label(), kind.value())
+            .withLabel(DataLaws.OTHERS, "");
+    Optional<ServiceId> known = swarm.view().serviceNamed(kind.name());
+    swarm
+        .users()
+        .service(
+            known.orElseGet(() -> new ServiceId(swarm.newId())),
+            known
+                .flatMap(swarm.view()::service)
+                .<ServiceCommand>map(
+                    it -> new ServiceCommand.UpdateService(spec, it.value().revision()))
+                .orElse(new ServiceCommand.CreateService(spec)),
+            swarm.user());
+  }
+
+  private void makeAvailable(HostDisk host, String availability) {
+    swarm
+        .view()
+        .node(host.node.id())
+        .map(Versioned::value)
+        .ifPresent(
+            node ->
+                swarm
+                    .users()
+                    .node(
+                        host.node.id(),
+                        new NodeCommand.UpdateNode(
+                            Specs.node(availability, Map.of(DrainDeadline.LABEL, "10s"))
+                                .withRole(
+                                    NodeRole.MANAGER.is(node.spec().role())
+                                        ? NodeRole.MANAGER
+                                        : NodeRole.WORKER),
+                            node.revision()),
+                        swarm.user()));
+  }
+
+  private Map<NodeId, VolumeSurvey> surveys(List<String> volumes) {
+    Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
+    hosts.stream()
+        .filter(host -> host.node.isReachable())
+        .forEach(host -> surveys.put(host.node.id(), disks.survey(host.node, volumes)));
+    return surveys;
+  }
+
+  private void move(Kind kind) {
+    SwarmView view = swarm.view();
+    NodeId from =
+        DataGroup.nodeOf(view, kind.name(), 1)
+            .filter(id -> disks.reach(id).isPresent())
+            .orElse(null);
+    if (from != null) {
+      MovePlan plan =
+          new MovePlan(
+              view,
+              from,
+              DataGroup.on(view, from).stream()
+                  .filter(it -> it.isNeeded(view) && it.has(kind.name(), 1))
+                  .toList(),
+              null,
+              false);
+      List<MoveSpec.Part> parts =
+          plan.entries(surveys(plan.volumes()), Map.of()).stream()
+              .flatMap(it -> Stream.ofNullable(it.part()))
+              .toList();
+      if (!parts.isEmpty()) {
+        swarm
+            .users()
+            .move(
+                new MoveId(swarm.newId()),
+                new MoveCommand.StartMove(new MoveSpec(plan.host(from), parts, null)),
+                swarm.user());
+      }
+    }
+  }
+
+  /**
+   * Does {@code docker system prune --all --volumes}. People do not type it within the moment in
+   * which a node hears of the command before, so the story waits for that.
+   */
+  private void prune(HostDisk host, boolean throughSkep) {
+    swarm.run(Duration.ofSeconds(throughSkep ? 3 : 0));
+    if (host.node.isOff()) {
+      return;
+    }
+    host.node.engine().containers().stream()
+        .filter(it -> it.phase() != ContainerView.Phase.RUNNING)
+        .forEach(it -> host.remove(it.name()));
+    for (String name : List.copyOf(host.volumes().keySet())) {
+      Set<Long> rows = host.volumes().get(name).rows;
+      if (!throughSkep
+          || host.expected.stream().noneMatch(it -> it.name().equals(name) && it.spared())) {
+        host.removeIfUnused(name);
+      }
+      if (!host.volumes().containsKey(name)) {
+        if (throughSkep && host.node.isReachable()) {
+          ledger.pruned(rows);
+        }
+        // Whoever deletes the volume of a removed service asks for a new beginning.
+        Set<String> removed =
+            ledger.owners(rows).stream()
+                .filter(it -> swarm.view().serviceNamed(it).isEmpty())
+                .collect(Collectors.toSet());
+        ledger.forgive(rows, removed);
+      }
+    }
+  }
+
+  /** Starts the program of shop_db in a plain container, as Compose would. */
+  private void composeUp(HostDisk host, boolean throughSkep) {
+    String name = (throughSkep ? "" : DataLedger.UNGATED) + "shop-db-1";
+    Map<String, String> labels =
+        Map.of(
+            "com.docker.compose.project",
+            "shop",
+            "com.docker.compose.service",
+            "db",
+            "com.docker.compose.oneoff",
+            "False");
+    ContainerSpec spec =
+        specs.get("shop_db").mounting(Specs.volume("shop_data")).taskTemplate().containerSpec();
+    VolumeGate.Request request =
+        new VolumeGate.Request(
+            new VolumeWriter(name, labels, Program.of(spec)),
+            Map.of("shop_data", true),
+            host.expected);
+    try {
+      if (!host.node.isOff()
+          && host.volumes().containsKey("shop_data")
+          && host.expected.stream().anyMatch(it -> it.name().equals("shop_data"))
+          && (!throughSkep || host.gate.beforeStart(request).isEmpty())) {
+        host.node
+            .engine()
+            .create(
+                new ContainerRequest(
+                    name,
+                    labels,
+                    spec,
+                    null,
+                    List.of(),
+                    null,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    false,
+                    List.of(),
+                    PublishLabels.of(Map.of()),
+                    DeviceLabel.NONE,
+                    Map.of()));
+        host.node.engine().start(name);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      host.gate.started(request);
+    }
+  }
+
+  private static void composeDown(HostDisk host) {
+    host.node.running().stream()
+        .map(ContainerView::name)
+        .filter(name -> name.endsWith("shop-db-1"))
+        .forEach(host::remove);
+  }
+
+  /** Gives a worker a new disk, and lets it join again under its name. */
+  private void reinstall(int number) {
+    if (number > 0) {
+      SimulatedNode old = hosts.get(number).node;
+      old.expelled();
+      swarm.users().node(old.id(), new NodeCommand.RemoveNode(true), swarm.user());
+      hosts.set(number, join(number));
+    }
+  }
+
+  /** Carries out a plan as the API does. */
+  private void repair(Kind kind, Function<DataRepairs, DataRepairs.Plan> planner) {
+    LocalData data = new LocalData(swarm.view());
+    for (DataEvent planned :
+        data.service(kind.name())
+            .map(it -> planner.apply(new DataRepairs(data, it)).events())
+            .orElse(List.of())) {
+      Optional<DataEvent> event =
+          planned instanceof DataEvent.SlotsReturned it ? restored(it) : Optional.of(planned);
+      if (event.isPresent()
+          && swarm
+                  .users()
+                  .data(swarm.newId(), event.get(), swarm.user())
+                  .toCompletableFuture()
+                  .getNow(null)
+              instanceof CommandResult.Done) {
+        ledger.asked(event.get());
+      }
+    }
+  }
+
+  private Optional<DataEvent> restored(DataEvent.SlotsReturned event) {
+    HostDisk host = disks.reach(event.host().id()).orElse(null);
+    DataEvent.Returned it = event.volumes().getFirst();
+    if (host == null || host.look(it.copy()).files() == CopyState.EMPTY) {
+      return Optional.empty();
+    }
+    if (it.copy().equals(it.volume())) {
+      return Optional.of(event);
+    }
+    if (host.node.engine().users(it.volume()).stream().anyMatch(VolumeSurvey.User::running)) {
+      return Optional.empty();
+    }
+    Optional<String> aside = host.setAside(it.volume(), "replaced-" + swarm.newId());
+    host.put(it.volume(), host.volumes().remove(it.copy()).rows);
+    return Optional.of(
+        new DataEvent.SlotsReturned(
+            event.host(),
+            event.volumes(),
+            aside.map(name -> Map.of(it.volume(), name)).orElse(Map.of())));
+  }
+
+  private void removeOldCopies() {
+    LocalData data = new LocalData(swarm.view());
+    Map<NodeId, VolumeSurvey> surveys =
+        surveys(data.all().stream().map(VolumeRecord::name).distinct().toList());
+    for (CopyRemoval removal : CopyRemoval.of(data, "")) {
+      VolumeRecord copy = removal.copy();
+      HostDisk host = disks.reach(data.node(copy.host())).orElse(null);
+      if (removal.obstacle(surveys).isEmpty()
+          && !removal.isOutOfReach()
+          && host != null
+          && host.node.engine().users(copy.name()).stream().noneMatch(VolumeSurvey.User::running)) {
+        HostDisk.Stored removed = host.volumes().remove(copy.name());
+        Laws.hold(
+            HostDisks.LAST_COPY,
+            removed == null
+                || hosts.stream()
+                    .anyMatch(it -> it.look(copy.mountedName()).files() == CopyState.FILLED),
+            copy);
+        Optional.ofNullable(removed).ifPresent(it -> ledger.pruned(it.rows));
+      }
+    }
+  }
+
+  private void peace() {
+    swarm.trace().word("peace");
+    for (HostDisk host : hosts) {
+      host.node.powerOn();
+      host.node.reachable(true);
+    }
+    for (int round = 0; round < 3; round++) {
+      swarm.run(Duration.ofSeconds(15));
+      hosts.forEach(ledger::write);
+    }
+    ledger.checkInPeace();
+  }
+}
