@@ -54,7 +54,10 @@ final class LimitedListsTest extends ApiBench {
         Files.readAllLines(ROUTES).stream()
             .filter(row -> row.matches("GET +\\S+ +list .*"))
             .map(row -> row.split(" +")[1])
-            .filter(path -> !path.endsWith("/volumes")) // no arrays; see TeamVolumesTest
+            .filter(
+                path ->
+                    !path.matches(
+                        ".*/(volumes|data)")) // no arrays; see TeamVolumesTest and TeamDataTest
             .toList();
     assertThat(lists).hasSizeGreaterThanOrEqualTo(6);
     for (String list : lists) {

@@ -3,7 +3,6 @@ package io.skep.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.http.ListenAddress;
 import io.skep.testbed.FreePorts;
@@ -28,8 +27,23 @@ class ReplacedHostTest {
       old.post("/services/create", spec("kept", "never"));
       old.post("/services/create", spec("lost", "never"));
       old.post("/services/create", spec("emptied", "never"));
-      old.post("/services/create", spec("cache", "1m"));
+      old.post("/services/create", spec("cache", "0s"));
       old.awaitRunning(4);
+      for (String name : List.of("kept", "lost", "emptied", "cache")) {
+        Files.writeString(folder.resolve("old-disk/" + name + "/_data/table"), "one");
+      }
+      await()
+          .atMost(LocalDaemon.SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          old.get("/skep/v1/data")
+                              .path("volumes")
+                              .valueStream()
+                              .map(it -> it.path("state").asText()))
+                      .containsOnly("filled", "empty")
+                      .filteredOn("filled"::equals)
+                      .hasSize(4));
       Files.writeString(
           folder.resolve("key"), old.skep("backup", folder + "/backup", "--json").orThrow());
     }
@@ -56,15 +70,22 @@ class ReplacedHostTest {
       List<String> why = restored.skep("why", "lost").out().lines().toList();
       assertThat(why.getFirst())
           .contains("FAILING")
-          .containsOnlyOnce("volume lost is missing or empty");
+          .contains("volume lost on")
+          .containsOnlyOnce("is missing or empty");
       assertThat(restored.skep("health").out()).contains("lost is failing");
-      assertThat(why.getLast()).contains("--label-add io.skep.data.move=0s lost");
+      assertThat(restored.skep("why", "cache").out()).contains("DEGRADED", "has lost its data");
 
       Files.writeString(emptied.resolve("table"), "copied back");
       restored.awaitRunning(3);
 
-      JsonNode version = restored.get("/services/lost").at("/Version/Index");
-      restored.post("/services/lost/update?version=" + version, spec("lost", "0s"));
+      String advice =
+          why.stream()
+              .filter(line -> line.contains("skep data start-empty"))
+              .findFirst()
+              .orElseThrow();
+      restored
+          .skep(advice.replaceAll(".*skep (data .*?) +#.*", "$1 --yes").split(" ", -1))
+          .orThrow();
       restored.awaitRunning(4);
     }
   }

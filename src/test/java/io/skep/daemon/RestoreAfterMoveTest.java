@@ -54,7 +54,8 @@ class RestoreAfterMoveTest {
               () ->
                   assertThat(
                           restored.get("/tasks").findValues("Err").stream().map(JsonNode::asText))
-                      .anyMatch(it -> it.startsWith("waiting for volume rows, which has moved")));
+                      .anyMatch(
+                          it -> it.startsWith("waiting for its data: volume rows has moved to")));
       assertThat(restored.engine().containers()).isEmpty();
 
       restored.engine().volumes().create("rows", Map.of(), Map.of());

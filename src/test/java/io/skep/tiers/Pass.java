@@ -25,6 +25,7 @@ enum Pass {
           "e2e.OneNodeTest",
           "e2e.SecretsTest",
           "e2e.StackTest",
+          "e2e.VolumeGateTest",
           "multijvm.DataMoveTest",
           "multijvm.SecretDriversTest",
           "multijvm.VolumeMigrationTest",

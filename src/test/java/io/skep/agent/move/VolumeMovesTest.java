@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders that are late, repeated or cut short never cost data, and leave one copy by its name. */
 class VolumeMovesTest {
@@ -266,6 +268,31 @@ class VolumeMovesTest {
       write(a, "db", "copied back by hand");
       assertThat(later.files().movedAway().without(found)).isEqualTo(found);
     }
+  }
+
+  /** The last pass deleted the copy of a volume that a prune had taken, and reported success. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCopyOfAVolumeThatVanishesDuringAMoveIsKept(boolean madeAnew) throws IOException {
+    a.files().mark("db", false);
+    a.pass(b, "m1", 1, false, "db");
+    engineA.volumes().removeIfUnused("db");
+    if (madeAnew) {
+      engineA.volumes().create("db", Map.of(), Map.of());
+      write(a, "db", "fresh");
+    }
+    assertThatThrownBy(() -> a.pass(b, "m1", 2, true, "db")).isInstanceOf(IOException.class);
+    AgentAnswer kept = new AgentAnswer.VolumesChanged("", Map.of("db", "db.abandoned-m1"));
+    assertThat(b.discard("m1", 3)).isEqualTo(kept);
+    assertThat(b.discard("m1", 3)).isEqualTo(kept);
+    assertThat(read(b, "db.abandoned-m1")).isEqualTo("one");
+  }
+
+  @Test
+  void aCopyIsKeptIfTheOldNodeDoesNotShowTheOriginal() throws IOException {
+    a.pass(b, "m1", 1, false, "db");
+    b.discard("m1", 2, "db");
+    assertThat(read(b, "db.abandoned-m1")).isEqualTo("one");
   }
 
   @Test

@@ -379,6 +379,7 @@ final class AnswersTest {
             api.get("/tasks?filters=%7B%22service%22:%5B%22dump%22%5D%7D")
                 .toString()
                 .contains("\"started\""));
+    Files.writeString(folder.resolve("volumes/rows/_data/table"), "one");
     api.get(SKEP + "/move-plan?slot=db.1");
     String moves = SKEP + "/nodes/" + from + "/moves";
     api.post(moves + "/" + api.post(moves, "{'slot':'db'}").path("id").asText() + "/cancel");
@@ -387,7 +388,23 @@ final class AnswersTest {
     manager.skep("data", "watch", "db").orThrow();
     api.get(SKEP + "/moves/db");
     api.get(SKEP + "/moves");
+    oldCopies(from, worker);
     api.delete("/services/db");
+  }
+
+  private void oldCopies(String from, LocalDaemon worker) throws IOException {
+    String data = SKEP + "/services/db/data/";
+    api.post(SKEP + "/data/prune?dryRun=true", "{'service':'db'}");
+    api.get(SKEP + "/data?sizes=true");
+    api.post(data + "accept");
+    api.post(data + "return?dryRun=true", "{'to':'" + from + "'}");
+    api.post(
+        "/services/db/update?version=" + api.get("/services/db").at("/Version/Index"),
+        api.get("/services/db").path("Spec").toString().replace("\"Replicas\":1", "'Replicas':0"));
+    until(() -> worker.engine().containers().isEmpty());
+    worker.engine().volumes().removeIfUnused("rows");
+    until(() -> api.get(SKEP + "/data").toString().contains("lacks its data"));
+    api.post(data + "start-empty", "{'slot':1}");
   }
 
   private void subscriptions() throws IOException {

@@ -1,0 +1,241 @@
+package io.skep.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.cli.Main;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** On a real engine, ordinary commands cost a database neither its volume nor its only writer. */
+@EngineTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class VolumeGateTest {
+  private static final Duration LIMIT = Duration.ofSeconds(120);
+
+  /** Adds a line to its rows at each start, like a database that is written to. */
+  private static final List<String> DATABASE =
+      List.of("busybox", "sh", "-c", "echo row >>/d/rows; exec sleep 9999");
+
+  private EngineHost host;
+  private SkepDaemon daemon;
+
+  @BeforeEach
+  void start(EngineHost engineHost) {
+    host = engineHost;
+    daemon = SkepDaemon.start(host);
+    docker("swarm init --advertise-addr 127.0.0.1");
+  }
+
+  @AfterEach
+  void stop() {
+    daemon.close();
+    host.removeContainers();
+  }
+
+  @Test
+  void aPruneSparesWhatAServiceNeedsAndALossIsReportedUntilItIsDecided() {
+    create("db", "--label io.skep.data.move=never");
+    create("reset", "");
+    docker("service scale -d db=0 reset=0");
+    awaitNoContainers();
+    docker("volume create spare");
+    assertThat(docker("volume prune --all --force"))
+        .contains("spare")
+        .doesNotContain("db", "reset");
+    assertThat(docker("run --rm -v db:/d:ro busybox cat /d/rows")).isEqualTo("row\n");
+
+    host.docker().ok("volume", "rm", "db", "reset");
+    awaitText(
+        () -> skep("why db").out(),
+        "DEGRADED",
+        "volume db on",
+        "was removed",
+        "skep data start-empty db.1");
+    assertThat(daemon.docker().run(words("run --rm -v db:/d:ro busybox cat /d/rows")).err())
+        .contains("volume db was removed");
+    docker("service scale -d db=1 reset=1");
+    awaitText(
+        () -> docker("service ps --no-trunc db"), "waiting for its data: volume db was removed");
+    awaitText(() -> skep("health --services").out(), "reset.1 has lost its data");
+    assertThat(docker("volume ls -q")).contains("reset").doesNotContain("db");
+
+    assertThat(skep("data start-empty db.1").err()).contains("add --yes");
+    assertThat(skep("data start-empty --yes db.1").orThrow())
+        .contains("starts with an empty volume db");
+    assertThat(skep("data accept --yes reset").orThrow()).contains("goes on without");
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> assertThat(skep("health --services").orThrow()).doesNotContain("changing"));
+    assertThat(skep("data volumes").orThrow())
+        .containsPattern("db +\\S+ +filled +\\S+ .?i?B +db.1 +never");
+  }
+
+  @Test
+  void aStackThatIsRemovedWithItsVolumeBeginsAfreshAndARestoredVolumeIsTaken() {
+    create("fresh", "--label io.skep.data.move=never");
+    docker("service rm fresh");
+    awaitNoContainers();
+    docker("volume rm fresh");
+    create("fresh", "--label io.skep.data.move=never");
+    assertThat(skep("why fresh").out()).doesNotContain("DEGRADED", "FAILING");
+
+    docker("service scale -d fresh=0");
+    awaitNoContainers();
+    docker("volume rm fresh");
+    docker("service scale -d fresh=1");
+    awaitText(() -> docker("service ps --no-trunc fresh"), "waiting for its data");
+    daemon
+        .docker()
+        .ok(
+            "run",
+            "--rm",
+            "-v",
+            "fresh:/d",
+            "busybox",
+            "sh",
+            "-c",
+            "echo half >/d/rows; sleep 7; echo restored >/d/rows");
+    awaitText(() -> rows("fresh"), "restored\nrow");
+    awaitText(() -> skep("log --service fresh").out(), "was replaced by another volume");
+  }
+
+  @Test
+  void aSecondInstanceIsRefusedAtSkepsSocketAndReportedAtTheEngines() {
+    create("one", "--label io.skep.data.move=never --update-order start-first");
+    assertThat(daemon.docker().run(with("run -d -v one:/d")).err())
+        .contains("already runs this program on volume one");
+
+    assertThat(daemon.skep("run", "one", "--", "sh", "-c", DATABASE.getLast()).err())
+        .contains("both would run the same program");
+    assertThat(daemon.skep("run", "one", "--", "cat", "/d/rows").orThrow()).isEqualTo("row\n");
+    daemon.docker().ok("run", "--rm", "-v", "one:/d", "busybox", "touch", "/d/postmaster.pid");
+
+    docker("service scale -d one=2");
+    awaitText(() -> docker("service ps --no-trunc one"), "waiting for the other writer one.1.");
+    docker("service scale -d one=1");
+    String second = host.docker().ok(with("run -d -v one:/d")).strip();
+    awaitText(() -> skep("why one").out(), "DEGRADED", "run the same program on volume one");
+    host.docker().ok("rm", "-f", second);
+    awaitText(() -> skep("why one").out(), "HEALTHY");
+
+    // Without the label, the files of a database make the old task stop first.
+    String old = docker("ps -q --filter name=^one.1").strip();
+    docker("service update --force --label-rm io.skep.data.move --update-monitor 1s one");
+    assertThat(time(docker("ps -q --filter name=^one.1").strip(), "StartedAt"))
+        .isAfter(time(old, "FinishedAt"));
+  }
+
+  @Test
+  void aDirectoryOnADiskThatIsNotMountedStopsItsTask() throws IOException {
+    Path disk = Files.createDirectory(host.folder().resolve("disk"));
+    createWith(
+        "bound",
+        "--label io.skep.data.move=never --mount src=bound,dst=/d,volume-opt=type=none,volume-opt=o=bind,volume-opt=device="
+            + disk);
+    docker("service scale -d bound=0");
+    awaitNoContainers();
+    Path aside = Files.move(disk, disk.resolveSibling("unmounted"));
+    Files.createDirectory(disk);
+    docker("service scale -d bound=1");
+    awaitText(
+        () -> docker("service ps --no-trunc bound"),
+        "waiting for its data: volume bound is missing or empty");
+    Files.move(aside, disk, StandardCopyOption.REPLACE_EXISTING);
+    awaitText(() -> rows("bound"), "row\nrow");
+  }
+
+  @Test
+  void anAdoptedAnonymousVolumeOutlivesAPruneOfAnonymousOnes() {
+    String old = docker("create -v /d busybox true").strip();
+    String volume = daemon.docker().ok("inspect", "-f", "{{(index .Mounts 0).Name}}", old).strip();
+    docker("rm " + old);
+    createWith(
+        "adopter", "--mount type=volume,dst=/d --label io.skep.volumes.anonymous=1:/d=" + volume);
+    docker("service scale -d adopter=0");
+    awaitNoContainers();
+    assertThat(docker("volume prune --force")).doesNotContain(volume);
+    // An engine before 23 knows no difference, and its own prune takes all unused volumes.
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .until(() -> !docker("volume inspect " + volume).contains("com.docker.volume.anonymous"));
+    docker("service scale -d adopter=1");
+    awaitText(() -> rows("adopter"), "row\nrow");
+    assertThat(skep("log --service adopter").out()).doesNotContain("was replaced", "was removed");
+  }
+
+  private void create(String service, String options) {
+    createWith(service, ("--mount src=" + service + ",dst=/d " + options).strip());
+  }
+
+  private void createWith(String service, String options) {
+    daemon
+        .docker()
+        .ok(
+            with(
+                "service create -d --no-resolve-image --stop-grace-period 1s --name "
+                    + service
+                    + " "
+                    + options));
+    awaitText(() -> rows(service), "row");
+    awaitText(() -> skep("data volumes --no-sizes " + service).out(), "filled");
+  }
+
+  private String rows(String service) {
+    return docker("ps -q --filter name=^" + service + ".1")
+        .lines()
+        .map(id -> host.docker().run("exec", id, "cat", "/d/rows").out())
+        .collect(Collectors.joining());
+  }
+
+  private Instant time(String container, String field) {
+    return Instant.parse(docker("inspect -f {{.State." + field + "}} " + container).strip());
+  }
+
+  private void awaitNoContainers() {
+    await().atMost(LIMIT).until(() -> host.docker().lines("ps", "-aq").isEmpty());
+  }
+
+  private static void awaitText(Supplier<String> text, String... parts) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(() -> assertThat(text.get()).contains(parts));
+  }
+
+  private static String[] with(String options) {
+    return Stream.concat(Stream.of(words(options)), DATABASE.stream()).toArray(String[]::new);
+  }
+
+  private static String[] words(String line) {
+    return line.split(" ", -1);
+  }
+
+  private String docker(String line) {
+    return daemon.docker().ok(words(line));
+  }
+
+  private Ran skep(String line) {
+    return LocalDaemon.run(Main.commandLine(), words(line + " --host " + daemon.uri()));
+  }
+}
