@@ -102,6 +102,8 @@ final class DrainCommandTest {
           .until(
               () ->
                   daemon.get("/nodes").findValuesAsText("State").equals(List.of("ready", "ready")));
+      assertThat(daemon.get("/skep/v1/nodes/" + node + "/drain-plan").path("leavesData"))
+          .hasToString("[\"web\"]");
       assertThat(daemon.skep("drain", node).err()).contains("web would start without their data");
       assertThat(state()).isEqualTo("none");
       assertThat(daemon.skep("drain", node, "--leave-data").orThrow())

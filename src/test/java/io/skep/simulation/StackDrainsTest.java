@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.DeploymentId;
+import io.skep.model.IdSource;
+import io.skep.model.TaskId;
+import io.skep.orchestrator.DrainDataRule;
+import io.skep.orchestrator.DrainForecast;
+import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.deploy.DrainConflict;
+import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +41,19 @@ final class StackDrainsTest {
         .containsExactly(new DrainConflict(id, "s", List.of("s_db")));
     assertThat(DrainConflict.of(bench.swarm.view(), bench.node("n2")))
         .containsExactly(new DrainConflict(id, "s", List.of()));
+    SwarmView view = bench.swarm.view();
+    IdSource ids = new IdSource(Seeds.generator(2));
+    DrainForecast forecast =
+        DrainForecast.of(
+            view,
+            bench.node("n1"),
+            null,
+            bench.swarm.user(),
+            () -> new TaskId(ids.next()),
+            Effort.FULL);
+    assertThat(DrainDataRule.servicesLeavingData(view, forecast, List.of())).isEmpty();
+    assertThat(DrainDataRule.servicesLeavingData(view, forecast, List.of("s_db")))
+        .containsExactly("s_db");
     bench.availability(bench.node("n1"), "drain");
     Deployment end = bench.end(id);
     assertThat(end.state()).isEqualTo(DeploymentState.FAILED);

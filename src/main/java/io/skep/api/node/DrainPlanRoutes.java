@@ -17,12 +17,14 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DrainDeadline;
+import io.skep.orchestrator.DrainDataRule;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.DrainConflict;
 import io.skep.orchestrator.volume.VolumeWaits;
 import io.skep.state.SwarmView;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link DrainForecast}. */
@@ -89,7 +91,12 @@ public record DrainPlanRoutes(Gate gate) {
                       .put("goesDown", forecast.takesDown(id, meta.time()))
                       .put("staysWithData", forecast.staysWithData(id)));
             });
-    for (DrainConflict each : DrainConflict.of(view, node)) {
+    List<DrainConflict> conflicts = DrainConflict.of(view, node);
+    List<String> fromDeployments =
+        conflicts.stream().flatMap(each -> each.withData().stream()).toList();
+    DrainDataRule.servicesLeavingData(view, forecast, fromDeployments)
+        .forEach(json.putArray("leavesData")::add);
+    for (DrainConflict each : conflicts) {
       ObjectNode deployment =
           json.withArrayProperty("deployments")
               .addObject()

@@ -16,9 +16,9 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -193,19 +193,27 @@ public final class DrainCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireNoDataLeft(JsonNode plan) {
-    String services =
-        Stream.concat(
+  /**
+   * Returns the services that the manager says would start without their data. A manager of 0.4.0
+   * sends no {@code leavesData}, so the names are then taken from the details of its plan.
+   */
+  static List<String> servicesLeavingData(JsonNode plan) {
+    Stream<JsonNode> names =
+        plan.has("leavesData")
+            ? plan.path("leavesData").valueStream()
+            : Stream.concat(
                 plan.path("services")
                     .valueStream()
                     .filter(service -> service.findValue("leftBehind") != null)
                     .map(service -> service.at("/service/name")),
                 plan.path("deployments")
                     .valueStream()
-                    .flatMap(each -> each.path("withData").valueStream()))
-            .map(JsonNode::asText)
-            .distinct()
-            .collect(Collectors.joining(", "));
+                    .flatMap(each -> each.path("withData").valueStream()));
+    return names.map(JsonNode::asText).distinct().toList();
+  }
+
+  private static void requireNoDataLeft(JsonNode plan) {
+    String services = String.join(", ", servicesLeavingData(plan));
     if (!services.isEmpty()) {
       throw new CommandFailed(
           "nothing was changed, as tasks of "

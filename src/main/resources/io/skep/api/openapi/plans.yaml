@@ -137,6 +137,12 @@ components:
         deadlineAfter: { type: integer, description: seconds until the deadline; absent for never }
         services: { type: array, items: { $ref: "#/components/schemas/DrainEffect" } }
         deployments: { type: array, items: { $ref: "#/components/schemas/DrainConflict" } }
+        leavesData:
+          type: array
+          items: { type: string }
+          description: >-
+            the services that would start without their data, also those of `deployments`; missing
+            if a manager of 0.4.0 has answered
     DrainConflict:
       type: object
       description: A deployment under way, whose further tasks the plan does not have.
