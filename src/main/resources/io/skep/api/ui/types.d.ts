@@ -283,6 +283,33 @@ export interface Plan {
   tasks: { slot: number; error?: string }[];
 }
 
+export interface DrainPlan {
+  services: Plan[];
+  deployments?: { stack: string; withData: string[] }[];
+  leavesData: string[];
+}
+
+export interface PlannedMovePart {
+  slots: string[];
+  volumes: { name: string; bytes: number }[];
+  to?: Named;
+  freeAfter?: number;
+  replaces?: string[];
+  refusal?: string;
+}
+
+export interface DataMove {
+  id: string;
+  from: Named;
+  phase: string;
+  part: number;
+  parts: { slots: string[]; to: Named; moved: boolean }[];
+  drain: boolean;
+  waitsFor: string;
+  problem: string;
+  progress?: { bytes: number; total: number };
+}
+
 export interface Deployment {
   id: string;
   stack: string;

@@ -69,6 +69,15 @@ final class StagedNode implements AutoCloseable {
     return daemon;
   }
 
+  /** Gives the engine volumes whose files are in this folder. */
+  void keepVolumesIn(Path folder) {
+    engine.withVolumes(folder);
+  }
+
+  void createVolume(String name) {
+    engine.volumes().create(name, Map.of(), Map.of());
+  }
+
   /** Starts the daemon again after it was closed. */
   void reopen() throws IOException {
     daemon = start();

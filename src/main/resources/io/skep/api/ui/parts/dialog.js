@@ -1,6 +1,8 @@
 // The page's one dialog.
 import { html, keyed, render } from "../libraries.js";
 
+/** @typedef {{ id: string, text: string, look?: string, disabled?: boolean }} Choice a button */
+
 /**
  * Shows a question, and tells whether the user has agreed.
  * @param {string} title
@@ -9,23 +11,40 @@ import { html, keyed, render } from "../libraries.js";
  * @param {string} no
  * @returns {Promise<boolean>}
  */
-export function ask(title, content, yes, no = yes ? "Cancel" : "Close") {
+export async function ask(title, content, yes, no = yes ? "Cancel" : "Close") {
+  const choices = yes ? [{ id: "apply", text: yes, look: "primary" }] : [];
+  return !!(await choose(title, content, choices, no));
+}
+
+/**
+ * Shows a question, and returns the ID of the user's choice; empty if the user has cancelled.
+ * @param {string} title
+ * @param {unknown} content
+ * @param {Choice[]} choices
+ * @returns {Promise<string>}
+ */
+export function choose(title, content, choices, no = "Cancel") {
   const dialog = /** @type {HTMLDialogElement} */ (document.querySelector("dialog"));
   return new Promise((resolve) => {
-    /** @param {boolean} agreed */
-    const answer = (agreed) => () => {
+    /** @param {string} chosen */
+    const answer = (chosen) => () => {
       dialog.close();
-      resolve(agreed);
+      resolve(chosen);
     };
     const page = html` <h2 id="question">${title}</h2>
       <div class="content">${content}</div>
       <div class="bar">
-        <button id="cancel" autofocus @click=${answer(false)}>${no}</button>
-        ${yes && html`<button id="apply" class="primary" @click=${answer(true)}>${yes}</button>`}
+        <button id="cancel" autofocus @click=${answer("")}>${no}</button>
+        ${choices.map(
+          ({ id, text, look, disabled }) =>
+            html`<button id=${id} class=${look} ?disabled=${disabled} @click=${answer(id)}>
+              ${text}
+            </button>`,
+        )}
       </div>`;
-    dialog.oncancel = answer(false);
+    dialog.oncancel = answer("");
     dialog.onclick = ({ target }) => {
-      if (target instanceof HTMLAnchorElement) answer(false)();
+      if (target instanceof HTMLAnchorElement) answer("")();
     };
     render(keyed(page, page), dialog);
     dialog.showModal();

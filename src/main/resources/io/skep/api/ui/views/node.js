@@ -1,5 +1,5 @@
-// The details of one node, and draining it.
-/** @import { Node, Plan, Task } from "../types.js" */
+// The details of one node.
+/** @import { Node, Task } from "../types.js" */
 import { linkTo, linkWith } from "../core/address.js";
 import { call, query } from "../core/api.js";
 import { bytes, clock, cores, count } from "../core/format.js";
@@ -7,12 +7,12 @@ import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { moment, report, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
-import { steps } from "../parts/changes.js";
 import { age, facts, heading, pending, verdict } from "../parts/controls.js";
 import { briefReason, isDown, meters } from "../parts/host.js";
 import { propose } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
+import { drain, moveProgress, setAvailability } from "./drain.js";
 import { nodeRemedy } from "./story.js";
 import { taskList } from "./tasks.js";
 
@@ -35,7 +35,7 @@ export function details(node) {
   return html`<aside>
     ${heading(node.name, linkWith({ node: null }), `${node.role} · ${node.availability}`)}
     ${verdict({ ...node.health, reason: briefReason(node) })} ${conditions(node)}
-    ${nodeRemedy(node)} ${heldNotices(node.id)}
+    ${nodeRemedy(node)} ${heldNotices(node.id)} ${moveProgress(node)}
     <div class="bar">
       ${Object.entries(changeable ? AVAILABILITIES : {})
         .filter(([availability]) => availability !== node.availability)
@@ -137,25 +137,9 @@ const taskRow = (task, words = html`${task.wanted ? task.state : "stopping"} ${a
  * @param {string} availability
  * @param {{ verb: string, effect: string }} words
  */
-async function change({ id, name }, availability, { verb, effect }) {
-  /** @type {Plan[]} */
-  const plans =
-    availability === "drain" && may("read", "service")
-      ? (await call(`/skep/v1/nodes/${id}/drain-plan`)).services
-      : [];
-  const waits = (/** @type {Plan} */ plan) => +plan.tasks.some((task) => task.error);
-  const plan = html`<p>${effect}</p>
-    ${plans
-      .toSorted((a, b) => waits(b) - waits(a))
-      .map(
-        (each) =>
-          html`<h3>${each.service.name}</h3>
-            ${steps(each)}`,
-      )}`;
-  const send = async () => {
-    const { Spec, Version } = await call(`/nodes/${id}`);
-    const json = { ...Spec, Availability: availability };
-    await call(`/nodes/${id}/update?version=${Version.Index}`, { json });
-  };
-  await propose({ title: `${verb} ${name}`, object: id, send }, plan, verb);
+function change(node, availability, { verb, effect }) {
+  if (availability === "drain") return drain(node, effect);
+  const send = () => setAvailability(node.id, availability);
+  const action = { title: `${verb} ${node.name}`, object: node.id, send };
+  return propose(action, html`<p>${effect}</p>`, verb);
 }

@@ -1,0 +1,236 @@
+package io.skep.api.ui;
+
+import static io.skep.testbed.LocalDaemon.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.DataPolicy;
+import io.skep.testbed.Browser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Local volumes and drains in Chromium, with two daemons whose engines keep volumes in folders. */
+@Tag("integration")
+final class DashboardDataTest {
+  private static final List<String> IMAGES = List.of("db:1");
+
+  @TempDir static Path folder;
+  private static Browser browser;
+  private static StagedNode alpha;
+  private static StagedNode beta;
+  private static String admin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    browser = new Browser();
+    browser.resize(1280, 800);
+    alpha = new StagedNode(folder, "alpha", IMAGES);
+    beta = new StagedNode(folder, "beta", IMAGES);
+    alpha.keepVolumesIn(Files.createDirectory(folder.resolve("alpha-volumes")));
+    beta.keepVolumesIn(Files.createDirectory(folder.resolve("beta-volumes")));
+    beta.daemon().join(alpha.daemon(), alpha.daemon().init(), "Worker");
+    await().atMost(SOON).until(() -> get("/nodes").findValuesAsText("Hostname").size() == 2);
+    skep("access", "enable");
+    admin = tokenOf("adam", "admin");
+    browser.open(alpha.daemon().post("/skep/v1/ui/links", "{}").get("url").asText());
+    browser.see("header", "Services");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (beta != null) {
+      beta.close();
+      alpha.close();
+    }
+  }
+
+  @BeforeEach
+  void begin() {
+    browser.go("nodes?node=beta");
+    signIn("adam", admin);
+  }
+
+  @AfterEach
+  void clear() {
+    get("/services").forEach(it -> skep("api", "DELETE", "/services/" + it.get("ID").asText()));
+    await().atMost(SOON).until(() -> get("/tasks").isEmpty());
+    setAvailability("beta", "active");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private static JsonNode get(String path) {
+    return alpha.daemon().get(path);
+  }
+
+  private static void skep(String... arguments) {
+    alpha.daemon().skep(arguments).orThrow();
+  }
+
+  private static String tokenOf(String user, String role) {
+    skep("access", "grant", user, role);
+    String request = "{'subject':'%s','ttlSeconds':3600}".formatted(user);
+    return alpha.daemon().post("/skep/v1/access/credentials", request).get("token").asText();
+  }
+
+  private static void signIn(String user, String token) {
+    browser.run(
+        "document.body.replaceChildren(); localStorage.token = arguments[0]; location.reload()",
+        token);
+    browser.see(".who", user);
+  }
+
+  private static String availability() {
+    return get("/nodes/beta").at("/Spec/Availability").asText();
+  }
+
+  private static void setAvailability(String name, String availability) {
+    JsonNode node = get("/nodes/" + name);
+    ObjectNode spec = node.get("Spec").deepCopy();
+    String path = "/nodes/%s/update?version=%s";
+    alpha
+        .daemon()
+        .post(
+            path.formatted(node.get("ID").asText(), node.at("/Version/Index")),
+            spec.put("Availability", availability).toString());
+  }
+
+  private static Path rows(String node, String service) {
+    return folder.resolve(node + "-volumes/" + service + "_data/_data/rows");
+  }
+
+  /** Runs a service without a label on beta, with data in its volume NAME_data. */
+  private static void serve(String name) throws IOException {
+    beta.createVolume(name + "_data");
+    Files.writeString(rows("beta", name), "mine");
+    serve(name, name + "_data", "{'Replicated':{'Replicas':1}}");
+  }
+
+  private static void serve(String name, String volume, String mode) {
+    setAvailability("alpha", "pause");
+    alpha
+        .daemon()
+        .post(
+            "/services/create",
+            """
+            {'Name':'%s','Mode':%s,'TaskTemplate':{'RestartPolicy':{'Delay':1000000},'ContainerSpec':{
+             'Image':'db:1','Mounts':[{'Type':'volume','Source':'%s','Target':'/d'}]}}}
+            """
+                .formatted(name, mode, volume));
+    awaitRunning(beta, name);
+    setAvailability("alpha", "active");
+  }
+
+  private static void awaitRunning(StagedNode node, String service) {
+    await().atMost(SOON).until(() -> !node.running(service + ".").isEmpty());
+  }
+
+  @Test
+  void theDataMoveWithTheirTaskAndTheProgressIsShown() throws IOException {
+    serve("books");
+    browser.click("#drain");
+    browser.see("dialog", "Tasks of books would start without their data");
+    browser.miss("#apply");
+    browser.photograph("drain");
+    browser.click("#move-data");
+    browser.see("dialog", "books.1 → alpha", "volume books_data");
+    assertThat(availability()).isEqualTo("active");
+    browser.click("#apply");
+    browser.see("#move", "books.1 → alpha", "moved");
+    browser.see("[data-node=beta] .badge", "drain");
+    awaitRunning(alpha, "books");
+    assertThat(rows("alpha", "books")).hasContent("mine");
+    browser.photograph("moved");
+  }
+
+  @Test
+  void aMoveThatWaitsSaysWhyAndAnAbortedOneLeavesTheNodeActive() throws IOException {
+    serve("sales");
+    serve("sum", "sales_data", "{'ReplicatedJob':{}}");
+    browser.click("#drain");
+    browser.click("#move-data");
+    browser.click("#apply");
+    browser.see("#move", "copying", "sum has to finish first");
+    browser.photograph("moving");
+    String[] command = browser.find("#move code").getText().split(" ");
+    skep(command[1], command[2], command[3]);
+    browser.see("#move", "still on beta", "it was cancelled", "beta was not drained");
+    assertThat(availability()).isEqualTo("active");
+  }
+
+  @Test
+  void aRefusedMoveShowsItsReasonAndTheTaskCanWaitInstead() throws IOException {
+    serve("stuck");
+    alpha.createVolume("stuck_data");
+    Files.writeString(rows("alpha", "stuck"), "somebody else's");
+    browser.click("#drain");
+    browser.click("#move-data");
+    browser.see("dialog", "stuck.1 cannot move", "exists there with other data");
+    browser.miss("#apply");
+    browser.click("#cancel");
+    assertThat(availability()).isEqualTo("active");
+
+    browser.click("#drain");
+    browser.click("#wait-for-node");
+    browser.see("[data-node=beta] .badge", "drain");
+    assertThat(get("/services/stuck").at("/Spec/Labels").path(DataPolicy.LABEL).asText())
+        .isEqualTo("never");
+    await().atMost(SOON).until(() -> get("/tasks").findValuesAsText("State").contains("pending"));
+    assertThat(alpha.running("stuck")).isEmpty();
+    browser.click("#active");
+    browser.click("#apply");
+    awaitRunning(beta, "stuck");
+  }
+
+  @Test
+  void dataAreLeftOnlyForTheServicesThatTheDialogHasNamed() throws IOException {
+    browser.click("#drain");
+    browser.see("#apply", "Drain");
+    assertThat(browser.count("dialog button")).isEqualTo(2);
+    serve("late");
+    browser.click("#apply");
+    browser.see("#error", "beta was not drained", "late would now start without data");
+
+    browser.click("#drain");
+    browser.see("#leave-data.danger", "Drain without the data");
+    serve("later");
+    browser.click("#leave-data");
+    browser.see("#error", "as later would now start without data");
+    assertThat(availability()).isEqualTo("active");
+
+    browser.click("#drain");
+    browser.click("#leave-data");
+    awaitRunning(alpha, "late");
+  }
+
+  @Test
+  void aRoleThatLacksARightIsToldWhichOne() throws IOException {
+    serve("wiki");
+    skep("access", "role", "hosts", "read,update:node", "read:service");
+    signIn("hugo", tokenOf("hugo", "hosts"));
+    browser.click("#drain");
+    browser.see("dialog", "your roles lack update:service for wiki");
+    browser.see("#wait-for-node:disabled", "wait");
+
+    skep("access", "role", "racks", "read,update:node", "read:service:team=racks");
+    signIn("rita", tokenOf("rita", "racks"));
+    browser.click("#drain");
+    browser.see("dialog", "Your roles lack read:service for all services");
+    browser.miss("#apply, #move-data, #wait-for-node");
+    browser.click("#leave-data");
+    browser.see("[data-node=beta] .badge", "drain");
+  }
+}
