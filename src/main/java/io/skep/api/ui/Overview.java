@@ -7,6 +7,7 @@ import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.Json;
+import io.skep.diagnosis.verdict.DataFault;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
@@ -75,8 +76,18 @@ record Overview(
     }
   }
 
+  /**
+   * A service with its verdict.
+   *
+   * @param faults those of its data, which come and go without an event of the service or its tasks
+   */
   record Judged(
-      Basis basis, Service service, ServiceHealth health, @Nullable DeploymentId failed, Row row) {}
+      Basis basis,
+      List<DataFault> faults,
+      Service service,
+      ServiceHealth health,
+      @Nullable DeploymentId failed,
+      Row row) {}
 
   /** Returns the overview of the same view or a later one. */
   Overview next(SwarmView now, Instant time) {
@@ -133,13 +144,15 @@ record Overview(
   private Judged judge(
       SwarmView now, ServiceId id, Basis basis, @Nullable DeploymentId failed, Instant time) {
     Judged old = judged.get(id.value());
+    Service service = now.service(id).orElseThrow().value();
+    List<DataFault> faults = DataFault.of(now, service.name());
     if (old != null
         && old.basis().equals(basis)
+        && old.faults().equals(faults)
         && Objects.equals(old.failed(), failed)
         && time.isBefore(old.health().until())) {
       return old;
     }
-    Service service = now.service(id).orElseThrow().value();
     ServiceHealth health = ServiceHealth.of(now, id, time);
     ObjectNode row = OverviewRows.service(service, health).put("id", id.value());
     CanaryProgress.of(now, id)
@@ -150,6 +163,7 @@ record Overview(
     String json = row.toString();
     return new Judged(
         basis,
+        faults,
         service,
         health,
         failed,

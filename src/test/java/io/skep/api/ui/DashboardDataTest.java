@@ -88,8 +88,8 @@ final class DashboardDataTest {
 
   private static void signIn(String user, String token) {
     browser.run(
-        "document.body.replaceChildren(); localStorage.token = arguments[0]; location.reload()",
-        token);
+        "window.outdated = true; localStorage.token = arguments[0]; location.reload()", token);
+    browser.expect("return window.outdated", "null");
     browser.see(".who", user);
   }
 
@@ -214,6 +214,21 @@ final class DashboardDataTest {
     browser.click("#drain");
     browser.click("#leave-data");
     awaitRunning(alpha, "late");
+  }
+
+  @Test
+  void aServiceStopsBeingGreenWhenItsVolumeVanishesUnderItsTask() throws IOException {
+    serve("mail");
+    browser.go("services/mail?tab=tasks");
+    browser.see("#tasks .healthy", "●");
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                get("/skep/v1/data?service=mail").at("/volumes/0/state").asText().equals("filled"));
+    Files.move(folder.resolve("beta-volumes/mail_data"), folder.resolve("unmounted"));
+    browser.see("aside .verdict", "mail.1 lacks its data");
+    browser.miss("#tasks .healthy, [data-service=mail] .healthy");
   }
 
   @Test

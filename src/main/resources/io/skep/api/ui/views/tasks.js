@@ -4,12 +4,15 @@ import { address, linkTo, linkWith, nodeLink } from "../core/address.js";
 import { compare } from "../core/overview.js";
 import { allows } from "../core/report.js";
 import { may } from "../core/session.js";
+import { swarm } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
 import { age, badge, sign } from "../parts/controls.js";
 import { keptOutputs, lastLines } from "./story.js";
 import { volumesOfTask } from "./volumes.js";
 
 const PAGE = 50;
+/** With these verdicts, a running task has the colour of its service: its data may be wrong. */
+const DATA_VERDICTS = ["data-missing", "data-left", "second-writer"];
 
 /** @type {(service: Service, task: Task) => boolean} */
 export const isCanary = ({ canaries }, { revision = 0 }) =>
@@ -20,8 +23,10 @@ export const isCanary = ({ canaries }, { revision = 0 }) =>
  * @param {Task} task
  * @returns {HealthState}
  */
-function look({ state, wanted, failed, error }) {
-  if (state === "running") return wanted ? "healthy" : "changing";
+function look({ service, state, wanted, failed, error }) {
+  const health = swarm().serviceById.get(service)?.health;
+  const running = health && DATA_VERDICTS.includes(health.code) ? health.state : "healthy";
+  if (state === "running") return wanted ? running : "changing";
   if (failed || (wanted && error)) return "failing";
   return wanted ? "changing" : "idle";
 }
