@@ -181,6 +181,23 @@ export interface Resource {
   others?: number;
   nodes?: Named[];
   volume?: ClusterVolume;
+  /** Of a local volume: one for each node on which it is in use. */
+  copies?: LocalVolume[];
+}
+
+export interface VolumeCopy {
+  name: string;
+  node: Named & { state: string };
+  state: string;
+  bytes?: number;
+}
+
+export interface LocalVolume extends VolumeCopy {
+  policy: string;
+  users: { service: string; name: string; exists: boolean }[];
+  oldCopies: (VolumeCopy & { left: boolean })[];
+  problem: string;
+  next: string[];
 }
 
 export interface ClusterVolume {

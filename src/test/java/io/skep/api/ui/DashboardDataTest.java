@@ -217,6 +217,41 @@ final class DashboardDataTest {
   }
 
   @Test
+  void aServiceThatHasLeftItsDataIsNotGreenUntilThatIsAccepted() throws IOException {
+    serve("shop");
+    browser.go("services/shop");
+    browser.see("#data", "shop_data", "on beta", "policy 5m");
+    setAvailability("beta", "drain");
+    browser.see("aside .verdict", "degraded", "has started without its data", "1 task runs");
+    browser.see("#data", "on alpha", "1 old copy");
+    browser.photograph("service-data");
+    for (String place : List.of("services/shop?tab=tasks", "nodes?node=alpha")) {
+      browser.go(place);
+      browser.see("aside .entry", "shop.1", "running");
+      browser.miss("aside .entry .healthy, [data-service=shop] .healthy");
+    }
+    browser.see("[data-node=alpha] .tile.degraded", "shop");
+
+    browser.go("resources?kind=volumes&name=shop_data");
+    browser.see("#resources", "used by shop", "on alpha", "policy 5m", "1 old copy");
+    browser.see("aside", "shop.1", "shop_data on beta", "left behind", "skep data return shop.1");
+    String measurements =
+        "return performance.getEntriesByType('resource').filter(each => each.name.includes('sizes=1')).length";
+    browser.expect(measurements, "0");
+    browser.click("#resources .measure");
+    browser.see("aside", "B · left behind");
+    browser.photograph("local-volumes");
+    browser.resize(360, 740);
+    assertThat(browser.overflows()).isFalse();
+    browser.resize(1280, 800);
+
+    alpha.daemon().post("/skep/v1/services/shop/data/accept", "{}");
+    browser.miss("aside .verdict");
+    browser.see("aside .entry .healthy", "●");
+    browser.expect(measurements, "1");
+  }
+
+  @Test
   void aServiceStopsBeingGreenWhenItsVolumeVanishesUnderItsTask() throws IOException {
     serve("mail");
     browser.go("services/mail?tab=tasks");

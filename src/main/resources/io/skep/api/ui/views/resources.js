@@ -10,6 +10,7 @@ import { moment, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, heading, search, sign } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
+import { copyFacts, localVolumes, look, measureButton, summary } from "./data.js";
 import {
   CLUSTER_VOLUMES,
   clusterVolumes,
@@ -36,6 +37,20 @@ const usersOf = ({ users, others }) => [
   ...(others ? [count(others, "other service")] : []),
 ];
 
+/**
+ * The volumes that specs name, and those known only by their copies, such as a removed service's.
+ * @returns {Resource[]}
+ */
+function volumes() {
+  const named = new Map(allResources().value?.volumes.map((each) => [each.name, each]));
+  for (const [name, copies] of Map.groupBy(localVolumes().value ?? [], (each) => each.name)) {
+    const names = new Set(copies.flatMap((each) => each.users.map((user) => user.service)));
+    const users = () => swarm().services.filter((each) => names.has(each.name));
+    named.set(name, { ...(named.get(name) ?? { name, users: users() }), copies });
+  }
+  return [...named.values()];
+}
+
 /** @type {(kind: string) => Resource[]} */
 const ofKind = (kind) =>
   kind === CLUSTER_VOLUMES
@@ -47,7 +62,9 @@ const ofKind = (kind) =>
         users: volume.services,
         volume,
       }))
-    : (allResources().value?.[kind] ?? []);
+    : kind === "volumes"
+      ? volumes()
+      : (allResources().value?.[kind] ?? []);
 
 /** @returns {Rows<Item>} */
 const rows = () => ({
@@ -83,7 +100,11 @@ export function view() {
 /** @param {Item} item */
 function row(item) {
   const { kind, resource } = item;
-  if (!resource) return html`<div class="group"><b>${capital(kind)}</b></div>`;
+  if (!resource) {
+    const button = kind === "volumes" && localVolumes().value?.length ? measureButton() : "";
+    return html`<div class="group"><b class="grow">${capital(kind)}</b>${button}</div>`;
+  }
+  const { copies = [] } = resource;
   const users = usersOf(resource).join(", ");
   return html`<a
     class="row"
@@ -93,9 +114,12 @@ function row(item) {
     <div class="line">
       <b class="grow">${resource.name}</b>
       ${resource.volume && html`<span>${volumeState(resource.volume)}</span>`}
+      ${copies.some((each) => each.problem) ? sign(look(copies)) : ""}
       <span class="dim">${resource.subnets?.join(", ") || resource.driver}</span>
     </div>
-    <div class="dim">${users ? `used by ${users}` : "used by no service"}</div>
+    <div class="dim">
+      ${[`used by ${users || "no service"}`, ...copies.map(summary)].join(" · ")}
+    </div>
   </a>`;
 }
 
@@ -106,7 +130,7 @@ const nodeName = ({ id, name }) =>
 /** @type {(kind: string, resource: Resource) => unknown} */
 const details = (
   kind,
-  { id, name, driver, stack, created, subnets, nodes, users, others, volume },
+  { id, name, driver, stack, created, subnets, nodes, users, others, volume, copies },
 ) =>
   html`<aside>
     ${heading(name, linkWith({ kind: null, name: null }), kind.slice(0, -1))}
@@ -119,6 +143,7 @@ const details = (
       ["Created", created && clock(created)],
       ["ID", id],
     ])}
+    ${copies?.map(copyFacts)}
     <h3>Used by</h3>
     ${users.map((user) => {
       const health = swarm().serviceById.get(user.id)?.health;

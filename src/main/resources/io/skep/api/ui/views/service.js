@@ -13,6 +13,7 @@ import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
 import { canaryPanel } from "./canaries.js";
 import { configuration, constraints } from "./configuration.js";
+import { serviceVolumes } from "./data.js";
 import { runs } from "./runs.js";
 import { lastOutput, story } from "./story.js";
 import { tasks } from "./tasks.js";
@@ -51,7 +52,8 @@ export function details(service) {
 const overview = (service) =>
   state.past
     ? tasks(service)
-    : html`${lastOutput(service)} ${story(service)} ${usageCharts("services", service.id)}`;
+    : html`${lastOutput(service)} ${story(service)} ${serviceVolumes(service)}
+      ${usageCharts("services", service.id)}`;
 
 /** @param {Service} service */
 function actions(service) {
