@@ -247,10 +247,11 @@ final class VolumeRecordFold {
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
         boolean isFormer = seen.state() == CopyState.FILLED && was.formerIds().contains(seen.id());
-        // The lost volume is back: that mends the loss unless files were written in between.
+        // A lost volume that is back mends the loss, unless another one has got files in between.
         Optional<Loss> loss =
-            Optional.of(was.state().needsProtection() ? Loss.REVERTED : Loss.NONE)
-                .filter(_ -> isFormer);
+            !isFormer || (was.id().isEmpty() && was.state() != CopyState.GIVEN_UP)
+                ? Optional.empty()
+                : Optional.of(was.state().needsProtection() ? Loss.REVERTED : Loss.NONE);
         put(
             record
                 .with(was.with(seen.id(), seen.state(), ""))
