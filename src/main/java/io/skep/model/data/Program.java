@@ -19,7 +19,7 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
       Pattern.compile(
           "(ba|da|a|z|k)?sh|python[\\d.]*|java|node|ruby|perl|php|tini|dumb-init|env|su|sudo|runuser|setpriv");
 
-  /** Servers that are the same program in any image. */
+  /** Databases that are the same program in any image. */
   private static final Set<String> SERVERS = Set.of("postgres", "redis-server", "valkey-server");
 
   /** Copies the lists. */
@@ -60,7 +60,15 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
     return words.equals(other.withoutOptions())
         && (repository(image).equals(repository(other.image))
             || (!imageId.isEmpty() && imageId.equals(other.imageId))
-            || (!words.isEmpty() && SERVERS.contains(words.getLast())));
+            || runsDatabase());
+  }
+
+  /**
+   * Whether it is the server of a database that does not keep a second container from its files.
+   */
+  public boolean runsDatabase() {
+    return Stream.concat(entrypoint.stream().limit(1), command.stream().limit(1))
+        .anyMatch(word -> SERVERS.contains(word.replaceFirst(".*/", "")));
   }
 
   private List<String> withoutOptions() {

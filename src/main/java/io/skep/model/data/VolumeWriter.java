@@ -73,6 +73,7 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
     boolean declaredTogether =
         service().equals(other.service()) || (!stack().isEmpty() && stack().equals(other.stack()));
     return (sharing == ExpectedVolume.Sharing.STACK && (sameSlot || !declaredTogether))
+        || program.runsDatabase()
         || holdsDatabase.getAsBoolean();
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -84,5 +86,20 @@ final class VolumeWriterTest {
         .isEqualTo(conflicts);
     assertThat(writer(other, "b").conflictsWith(task, sharing, () -> database))
         .isEqualTo(conflicts);
+  }
+
+  /** Two tasks that started at once both ran initdb, as the volume had no database yet. */
+  @Test
+  void aKnownDatabaseHasOneWriterOnAnEmptyVolumeToo() {
+    Function<VolumeWriter, VolumeWriter> database =
+        it -> new VolumeWriter(it.container(), it.labels(), program("postgres"));
+    assertThat(
+            database
+                .apply(writer("shop_db.1", "a"))
+                .conflictsWith(
+                    database.apply(writer("shop_db.2", "b")),
+                    ExpectedVolume.Sharing.TASKS,
+                    () -> false))
+        .isTrue();
   }
 }
