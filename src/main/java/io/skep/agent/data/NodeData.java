@@ -56,7 +56,7 @@ public final class NodeData {
   }
 
   /** Takes the leader's description, and returns what the node has of these volumes. Blocks. */
-  public List<VolumeFinding> check(List<ExpectedVolume> volumes) throws IOException {
+  public List<VolumeFinding> check(List<ExpectedVolume> volumes) {
     synchronized (this) {
       if (!volumes.equals(expected)) {
         expected = volumes;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -49,7 +50,7 @@ public final class VolumeFiles implements VolumeDisk {
   /** The content of a volume's mark. The inode is that of the directory that has its files. */
   record Mark(String id, long inode, boolean sealed) {}
 
-  private record Folder(Path path, long foundAt) {}
+  private record Folder(Optional<Path> path, long foundAt) {}
 
   private final Engine engine;
   private final MovedAway movedAway;
@@ -70,23 +71,27 @@ public final class VolumeFiles implements VolumeDisk {
     folder = null;
   }
 
-  /** Returns the engine's folder of volumes; empty if the engine is rootless or on another host. */
+  /** Returns the engine's folder of volumes; empty if this process cannot work in it. */
   private Optional<Path> folder() {
     Folder known = folder;
     if (known == null
         || System.nanoTime() - known.foundAt() > FOLDER_CACHE_TIME.toNanos()
-        || !Files.isDirectory(known.path())) {
+        || known.path().filter(Files::notExists).isPresent()) {
       try {
-        known = new Folder(engine.volumes().folder(), System.nanoTime());
+        // A daemon that is not root may find the folder, but cannot read the volumes in it.
+        known =
+            new Folder(
+                Optional.of(engine.volumes().folder()).filter(Files::isReadable),
+                System.nanoTime());
       } catch (EngineException e) {
         if (e.isTemporary()) {
           throw e;
         }
-        return Optional.empty();
+        known = new Folder(Optional.empty(), System.nanoTime());
       }
       folder = known;
     }
-    return Optional.of(known.path());
+    return known.path();
   }
 
   @Override
@@ -112,7 +117,12 @@ public final class VolumeFiles implements VolumeDisk {
 
   private static FoundVolume found(Path volumes, String name, Path data, String disk)
       throws IOException {
-    CopyState files = hasFiles(data) ? CopyState.FILLED : CopyState.EMPTY;
+    CopyState files;
+    try {
+      files = hasFiles(data) ? CopyState.FILLED : CopyState.EMPTY;
+    } catch (AccessDeniedException e) {
+      return FoundVolume.unmarked(true, CopyState.UNKNOWN, disk);
+    }
     Mark mark = readMark(volumes.resolve(name)).orElse(null);
     return mark == null
         ? FoundVolume.unmarked(true, files, disk)

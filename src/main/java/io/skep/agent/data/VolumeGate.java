@@ -202,12 +202,16 @@ public final class VolumeGate {
   }
 
   /** Returns what the node has of these volumes, and marks those that are not lost. */
-  public List<VolumeFinding> check(List<ExpectedVolume> expected) throws IOException {
+  public List<VolumeFinding> check(List<ExpectedVolume> expected) {
     Map<String, List<User>> running = running(expected);
     List<VolumeFinding> findings = new ArrayList<>();
     for (ExpectedVolume volume : expected) {
-      if (!volume.claimed()) {
-        findings.add(check(volume, running.getOrDefault(volume.name(), List.of())));
+      try {
+        if (!volume.claimed()) {
+          findings.add(check(volume, running.getOrDefault(volume.name(), List.of())));
+        }
+      } catch (IOException e) {
+        LOG.debug("cannot check volume {}: {}", volume.name(), e.toString());
       }
     }
     return findings;
