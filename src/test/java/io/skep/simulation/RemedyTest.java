@@ -26,6 +26,8 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.data.DataRepairs;
+import io.skep.state.LocalData;
 import io.skep.testdata.MemoryLog;
 import java.time.Duration;
 import java.util.List;
@@ -218,13 +220,33 @@ final class RemedyTest {
     swarm.log().node(first.id(), new NodeCommand.RemoveNode(true), swarm.user());
     run(40);
     allSay("waiting for n1 (removed from the swarm)", "docker swarm join-token worker");
-    assertThat(why("web").next())
-        .anyMatch(it -> it.contains("--label-add io.skep.data.move=0s web"));
+    assertThat(why("web").next()).anyMatch(it -> it.startsWith("skep data start-empty web.1 "));
 
-    deploy(database.withLabel(DataPolicy.LABEL, "0s"));
+    LocalData data = new LocalData(swarm.view());
+    new DataRepairs(data, data.service("web").orElseThrow())
+        .startEmpty(1L)
+        .events()
+        .forEach(event -> swarm.log().data(swarm.newId(), event, swarm.user()));
+    run(40);
     assertThat(why("web").next().getLast()).contains("--constraint-rm node.hostname==n1");
-    deploy(web("web:1").mounting(Specs.volume("data")).withLabel(DataPolicy.LABEL, "0s"));
+    deploy(web("web:1").mounting(Specs.volume("data")).withLabel(DataPolicy.LABEL, "never"));
     assertThat(why("web").report().reason()).contains("1 of 1");
+  }
+
+  @Test
+  void duringACountdownTheAdviceStopsIt() {
+    ServiceSpec database = web("web:1").mounting(Specs.volume("data"));
+    deploy(pinned().mounting(Specs.volume("data")));
+    deploy(database);
+    first.powerOff();
+    run(40);
+    assertThat(why("web").report().reason()).contains("starts elsewhere without it at");
+    assertThat(why("web").next())
+        .anyMatch(
+            it -> it.contains("--label-add io.skep.data.move=never web  # stops the countdown"));
+    deploy(database.withLabel(DataPolicy.LABEL, "never"));
+    run(600);
+    assertThat(why("web").report().reason()).contains("waiting for n1 (down)");
   }
 
   @Test
