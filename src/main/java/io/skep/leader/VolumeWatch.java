@@ -96,7 +96,8 @@ final class VolumeWatch implements ViewListener {
 
   @Override
   public void changed(SwarmView view, List<LoggedEvent> events) {
-    if (!view.shared().localVolumes().byName().isEmpty()) {
+    if (!view.shared().localVolumes().byName().isEmpty()
+        || !view.shared().homes().services().isEmpty()) {
       events.forEach(event -> concerned(view, event).forEach(changed::add));
       if (!changed.isEmpty()) {
         LockSupport.unpark(thread);
@@ -123,8 +124,14 @@ final class VolumeWatch implements ViewListener {
           view.nodes().keySet().stream();
       case ServiceEvent _ ->
           view.service(new ServiceId(logged.id())).stream()
-              .flatMap(service -> data.of(service.value().name()).stream())
-              .map(record -> data.node(record.host()));
+              .map(service -> service.value().name())
+              .flatMap(
+                  name ->
+                      Stream.concat(
+                          data.of(name).stream().map(record -> data.node(record.host())),
+                          view.shared().homes().of(name).values().stream()
+                              .flatMap(slot -> slot.homes().stream())
+                              .map(data::node)));
       default -> Stream.empty();
     };
   }
@@ -138,7 +145,10 @@ final class VolumeWatch implements ViewListener {
       checks.keySet().removeIf(node -> !RecordUpdates.canBeAsked(view, node));
       // A node whose last record has gone is told so once.
       List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
-      records.forEach((node, its) -> visit(view, node, its, due.contains(node)));
+      Map<NodeId, Set<String>> awaited = new LocalData(view).awaited();
+      records.forEach(
+          (node, its) ->
+              visit(view, node, its, awaited.getOrDefault(node, Set.of()), due.contains(node)));
       try {
         TimeUnit.NANOSECONDS.sleep(MIN_PAUSE.toNanos());
       } catch (InterruptedException e) {
@@ -150,7 +160,12 @@ final class VolumeWatch implements ViewListener {
     }
   }
 
-  private void visit(SwarmView view, NodeId node, List<VolumeRecord> records, boolean isChanged) {
+  private void visit(
+      SwarmView view,
+      NodeId node,
+      List<VolumeRecord> records,
+      Set<String> awaited,
+      boolean isChanged) {
     Check last = checks.get(node);
     if (last != null && last.thread().isAlive()) {
       if (isChanged) {
@@ -166,7 +181,8 @@ final class VolumeWatch implements ViewListener {
         || isChanged
         || System.nanoTime() - last.startedAt()
             >= (isQuick ? TICK : INTERVAL).minus(MIN_PAUSE).toNanos()) {
-      List<ExpectedVolume> expected = new ExpectedVolumes(new LocalData(view)).on(node, records);
+      List<ExpectedVolume> expected =
+          new ExpectedVolumes(new LocalData(view)).on(node, records, awaited);
       Thread asking = threads().start(() -> check(node, records, expected, view.index()));
       int quickLeft = last == null || isChanged ? QUICK_CHECKS : Math.max(0, last.quickLeft() - 1);
       if (expected.isEmpty()) {

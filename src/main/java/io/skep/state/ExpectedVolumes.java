@@ -4,6 +4,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
+import io.skep.model.data.CopyState;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.Program;
 import io.skep.model.data.SlotUse;
@@ -14,6 +15,7 @@ import io.skep.model.spec.ServiceSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePSet;
@@ -39,8 +41,11 @@ public record ExpectedVolumes(LocalData data) {
         .toList();
   }
 
-  /** Returns what a node is told of these records of it, and of the volumes that moves claim. */
-  public List<ExpectedVolume> on(NodeId node, List<VolumeRecord> records) {
+  /**
+   * Returns what a node is told of its records, and of the volumes without one that a prune must
+   * spare: those that moves claim, and those that no task has used yet.
+   */
+  public List<ExpectedVolume> on(NodeId node, List<VolumeRecord> records, Set<String> awaited) {
     Map<String, ExpectedVolume> all = new TreeMap<>();
     records.forEach(record -> all.put(record.name(), of(record, node)));
     data.view().shared().moves().underWay().values().stream()
@@ -48,6 +53,20 @@ public record ExpectedVolumes(LocalData data) {
         .flatMap(part -> part.volumes().stream())
         .filter(name -> isClaimed(node, name))
         .forEach(name -> all.putIfAbsent(name, of(VolumeRecord.of(name, data.host(node)), node)));
+    awaited.forEach(
+        name ->
+            all.merge(
+                name,
+                new ExpectedVolume(
+                    name,
+                    "",
+                    CopyState.EMPTY,
+                    List.of(),
+                    true,
+                    false,
+                    false,
+                    ExpectedVolume.Sharing.OPEN),
+                (known, _) -> known.sparing()));
     return all.values().stream()
         .sorted(Comparator.comparing(each -> !each.spared()))
         .limit(ExpectedVolume.MAX_PER_NODE)

@@ -16,10 +16,13 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.stack.StackSpec;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
@@ -58,6 +61,53 @@ public record LocalData(SwarmView view) {
         .orElse(host.id());
   }
 
+  /** Returns the present node of a home. One from a label has only the name of its host. */
+  public NodeId node(SlotData.Home home) {
+    NodeId recorded = node(home.host());
+    return !home.isNamed() || view.node(recorded).filter(node -> !node.value().isDown()).isPresent()
+        ? recorded
+        : view.nodes().keySet().stream()
+            .filter(id -> host(id).hostname().equals(home.hostname()))
+            .min(
+                Comparator.comparing((NodeId id) -> view.node(id).orElseThrow().value().isDown())
+                    .thenComparing(id -> id))
+            .orElse(recorded);
+  }
+
+  /** Returns the volumes on each node that {@code io.skep.data.on} names, and no task has used. */
+  public Map<NodeId, Set<String>> awaited() {
+    Map<NodeId, Set<String>> all = new HashMap<>();
+    view.shared()
+        .homes()
+        .services()
+        .forEach(
+            (name, slots) ->
+                service(name)
+                    .ifPresent(
+                        service ->
+                            slots.forEach(
+                                (slot, data) ->
+                                    data.homes().stream()
+                                        .filter(SlotData.Home::isNamed)
+                                        .forEach(
+                                            home ->
+                                                Stream.concat(
+                                                        Stream.of(home.volume()),
+                                                        AnonymousVolumes.adopted(
+                                                                service.spec().labels())
+                                                            .stream()
+                                                            .filter(it -> it.slot() == slot)
+                                                            .map(AnonymousVolumes.Adopted::volume))
+                                                    .filter(LocalVolumes::isName)
+                                                    .forEach(
+                                                        volume ->
+                                                            all.computeIfAbsent(
+                                                                    node(home),
+                                                                    _ -> new TreeSet<>())
+                                                                .add(volume))))));
+    return all;
+  }
+
   /** Returns a node of the swarm as a record names it. */
   public DataHost host(NodeId node) {
     return host(Moves.host(node, view.node(node).orElseThrow().value()));
@@ -83,7 +133,7 @@ public record LocalData(SwarmView view) {
                     home ->
                         user.source().equals(AnonymousVolumes.SOURCE)
                             || home.volume().equals(record.name()))
-                .filter(home -> node(home.host()).equals(node(record.host())))
+                .filter(home -> !home.isNamed() && node(home).equals(node(record.host())))
                 .isPresent());
   }
 
@@ -133,9 +183,7 @@ public record LocalData(SwarmView view) {
   /** Returns the current copy of the user of an old copy; empty if its slot has none. */
   public Optional<VolumeRecord> currentCopy(VolumeRecord old, SlotUse user) {
     Optional<NodeId> node =
-        user.slot() == SlotUse.GLOBAL
-            ? Optional.of(node(old.host()))
-            : home(user).map(home -> node(home.host()));
+        user.slot() == SlotUse.GLOBAL ? Optional.of(node(old.host())) : home(user).map(this::node);
     String name =
         home(user)
             .map(SlotData.Home::volume)

@@ -58,10 +58,16 @@ final class VolumeGateTest {
     docker("service scale -d db=0 reset=0");
     awaitNoContainers();
     docker("volume create spare");
+    docker("volume create imported");
+    docker(
+        "service create -d --no-resolve-image --name later --replicas 0 --label io.skep.data.on="
+            + docker("node ls -q").strip()
+            + " --mount src=imported,dst=/d busybox true");
+    awaitText(this::listOnDisk, "imported");
     assertThat(docker("volume prune --all --force"))
         .contains("spare")
-        .doesNotContain("db", "reset");
-    assertThat(docker("run --rm -v db:/d:ro busybox cat /d/rows")).isEqualTo("row\n");
+        .doesNotContain("db", "reset", "imported");
+    assertThat(docker("run --rm -v db:/d:ro busybox cat /d/rows")).isEqualTo("row");
 
     host.docker().ok("volume", "rm", "db", "reset");
     awaitText(
@@ -135,7 +141,7 @@ final class VolumeGateTest {
     docker("service scale -d one=1");
     String second = host.docker().ok(with("run -d -v one:/d")).strip();
     awaitText(() -> skep("why one").out(), "DEGRADED", "run the same program on volume one");
-    host.docker().ok("rm", "-f", second);
+    host.docker().ok("stop", "-t", "1", second);
     awaitText(() -> skep("why one").out(), "HEALTHY");
 
     // Without the label, the files of a database make the old task stop first.
@@ -199,6 +205,15 @@ final class VolumeGateTest {
                     + options));
     awaitText(() -> rows(service), "row");
     awaitText(() -> skep("data volumes --no-sizes " + service).out(), "filled");
+  }
+
+  /** Returns the list of volumes that the leader has given the node. */
+  private String listOnDisk() {
+    try {
+      return Files.readString(daemon.dataFolder().resolve("swarm/local-volumes.json"));
+    } catch (IOException e) {
+      return e.toString();
+    }
   }
 
   private String rows(String service) {

@@ -17,7 +17,6 @@ import io.skep.protocol.VolumeCargo;
 import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -94,7 +93,10 @@ final class HostDisks implements MoveDisks {
                 reach(node)
                     .flatMap(
                         disk ->
-                            check(disk, new ExpectedVolumes(new LocalData(view)).on(node, records)))
+                            check(
+                                disk,
+                                new ExpectedVolumes(new LocalData(view))
+                                    .on(node, records, Set.of())))
                     .filter(_ -> !swarm.chance().in(swarm.weather().loss))
                     .ifPresent(
                         findings ->
@@ -125,7 +127,7 @@ final class HostDisks implements MoveDisks {
     disk.expected = expected;
     try {
       return Optional.of(disk.gate.check(expected));
-    } catch (IOException | EngineException e) {
+    } catch (EngineException e) {
       return Optional.empty();
     }
   }

@@ -41,6 +41,11 @@ public record ExpectedVolume(
     services = List.copyOf(services);
   }
 
+  /** Returns the same volume as one that a prune must pass over. */
+  public ExpectedVolume sparing() {
+    return new ExpectedVolume(name, id, state, services, true, claimed, keepsFiles, sharing);
+  }
+
   /**
    * Returns the state of this volume, given what its node finds. Any volume with files is taken,
    * since people restore data by filling a new volume of the old name.

@@ -44,6 +44,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
           .parts()
           .forEach(part -> all.putIfAbsent(part.to().id(), new ArrayList<>()));
     }
+    data.awaited().keySet().forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
     all.keySet().removeIf(id -> !canBeAsked(view, id));
     return all;
   }

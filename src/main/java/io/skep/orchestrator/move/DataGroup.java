@@ -1,6 +1,5 @@
 package io.skep.orchestrator.move;
 
-import io.skep.entity.move.MoveSpec.Host;
 import io.skep.entity.move.MoveSpec.Use;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -19,7 +18,6 @@ import io.skep.model.spec.TaskState;
 import io.skep.scheduler.MoveTargets;
 import io.skep.scheduler.TaskGroup;
 import io.skep.state.LocalData;
-import io.skep.state.Moves;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -48,7 +46,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
 
   /** Returns the groups of a node, in the order of their first slots. */
   public static List<DataGroup> on(SwarmView view, NodeId node) {
-    Host host = Moves.host(node, view.node(node).orElseThrow().value());
+    LocalData local = new LocalData(view);
     List<DataGroup> all = new ArrayList<>();
     new TreeMap<>(view.shared().homes().services())
         .forEach(
@@ -57,7 +55,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .forEach(
                         (slot, data) ->
                             data.homes().stream()
-                                .filter(home -> isOn(view, home, host))
+                                .filter(home -> local.node(home).equals(node))
                                 .forEach(home -> ofHome(view, service, slot, home, all))));
     for (TaskId id : new TreeSet<>(view.tasksOn(node))) {
       Task task = view.task(id).orElseThrow().value();
@@ -78,25 +76,8 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   public static Optional<NodeId> nodeOf(SwarmView view, String service, long slot) {
     return view.shared().homes().of(service).getOrDefault(slot, SlotData.NONE).homes().stream()
         .findFirst()
-        .flatMap(
-            home ->
-                Moves.node(view, new Host(home.node(), home.hostname(), home.address()))
-                    .or(
-                        () ->
-                            view.nodes().keySet().stream()
-                                .filter(
-                                    id ->
-                                        isOn(
-                                            view,
-                                            home,
-                                            Moves.host(id, view.node(id).orElseThrow().value())))
-                                .min(Comparator.naturalOrder())));
-  }
-
-  private static boolean isOn(SwarmView view, Home home, Host host) {
-    return home.node().equals(host.id())
-        || (home.isOn(host.hostname(), host.address())
-            && view.node(home.node()).filter(entry -> !entry.value().isDown()).isEmpty());
+        .map(new LocalData(view)::node)
+        .filter(node -> view.node(node).isPresent());
   }
 
   private static void ofHome(

@@ -12,12 +12,12 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
+import io.skep.state.LocalData;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -89,22 +89,8 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
                 .formatted(home.volume(), home.hostname(), obstacle.get()));
   }
 
-  /** A host that has joined again has a new id. */
   private NodeId host(SlotData.Home home) {
-    if (view.node(home.node()).filter(node -> !node.value().isDown()).isPresent()) {
-      return home.node();
-    }
-    return view.nodes().entrySet().stream()
-        .filter(each -> isHost(each.getValue().value(), home))
-        .map(Map.Entry::getKey)
-        .min(Comparator.naturalOrder())
-        .orElse(home.node());
-  }
-
-  private static boolean isHost(Node node, SlotData.Home home) {
-    return !node.isDown()
-        && node.description() != null
-        && home.isOn(node.description().hostname(), node.status().address());
+    return new LocalData(view).node(home);
   }
 
   /**
