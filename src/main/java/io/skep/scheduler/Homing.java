@@ -14,6 +14,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
 import io.skep.state.SwarmView;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -200,17 +200,7 @@ record Homing(
 
   /** Finds the node. A host that joined again, or on which the swarm was restored, has a new id. */
   private @Nullable NodeInfo host(Home home) {
-    NodeInfo known = nodes.get(home.node());
-    if (known != null && !known.node().isDown()) {
-      return known;
-    }
-    return nodes.values().stream()
-        .filter(
-            node ->
-                (!node.node().isDown() || home.isNamed())
-                    && home.isOn(node.facts().hostname(), node.node().status().address()))
-        .min(Comparator.comparing(node -> node.node().isDown()))
-        .orElse(known);
+    return nodes.get(new LocalData(view).node(home));
   }
 
   /** Returns the claims of the slot on the node, also those of a removed service of its name. */

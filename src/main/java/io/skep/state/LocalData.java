@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
@@ -57,21 +58,29 @@ public record LocalData(SwarmView view) {
 
   /** Returns the present node of a host; the recorded one if it has not joined again. */
   public NodeId node(DataHost host) {
-    return Moves.node(view, new MoveSpec.Host(host.id(), host.hostname(), host.address()))
-        .orElse(host.id());
+    return node(
+        host.id(),
+        other ->
+            other.hostname().equals(host.hostname()) && other.address().equals(host.address()));
   }
 
   /** Returns the present node of a home. One from a label has only the name of its host. */
   public NodeId node(SlotData.Home home) {
-    NodeId recorded = node(home.host());
-    return !home.isNamed() || view.node(recorded).filter(node -> !node.value().isDown()).isPresent()
-        ? recorded
-        : view.nodes().keySet().stream()
-            .filter(id -> host(id).hostname().equals(home.hostname()))
-            .min(
-                Comparator.comparing((NodeId id) -> view.node(id).orElseThrow().value().isDown())
-                    .thenComparing(id -> id))
-            .orElse(recorded);
+    return node(home.node(), other -> home.isOn(other.hostname(), other.address()));
+  }
+
+  /** Of the nodes of one host, one that is up counts; if all are down, the latest. */
+  private NodeId node(NodeId recorded, Predicate<DataHost> isSameHost) {
+    if (view.node(recorded).filter(node -> !node.value().isDown()).isPresent()) {
+      return recorded;
+    }
+    return view.nodes().entrySet().stream()
+        .filter(node -> node.getKey().equals(recorded) || isSameHost.test(host(node.getKey())))
+        .map(Map.Entry::getKey)
+        .max(
+            Comparator.comparing((NodeId id) -> !view.node(id).orElseThrow().value().isDown())
+                .thenComparingLong(id -> view.node(id).orElseThrow().createdIndex()))
+        .orElse(recorded);
   }
 
   /** Returns the volumes on each node that {@code io.skep.data.on} names, and no task has used. */

@@ -202,12 +202,12 @@ final class VolumeRecordFold {
     }
   }
 
-  /** The copy on the new node gets an ID of its own there. */
+  /** The new copy gets an ID of its own. A slot that has left the volume has now left that copy. */
   private void arrived(VolumeRecord old, DataHost to) {
-    VolumeRecord copy = old.on(to).with(VolumeRecord.Content.of(old.state()));
-    put(
-        copy.withUsers(
-            data().currentUsers(copy).stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList()));
+    List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
+    if (!slots.isEmpty()) {
+      put(old.on(to).with(VolumeRecord.Content.of(old.state())).withUsers(slots));
+    }
     put(withoutLoss(old));
   }
 

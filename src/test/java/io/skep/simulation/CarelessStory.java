@@ -141,7 +141,7 @@ public final class CarelessStory {
                     chance.any(Act.values()),
                     chance.half() ? favourite : chance.below(KINDS.size()),
                     chance.below(HOSTS),
-                    chance.any(0, 100, 1_500, 3_000, 8_000, 30_000)))
+                    chance.any(0, 0, 100, 100, 1_500, 1_500, 3_000, 8_000, 25_000)))
         .limit(10 + chance.below(25))
         .toList();
   }
@@ -208,7 +208,7 @@ public final class CarelessStory {
               .restart("any", Duration.ZERO, 0, Duration.ZERO));
       deploy(kind, it -> it);
     }
-    swarm.run(Duration.ofSeconds(10));
+    swarm.run(Duration.ofSeconds(5));
     swarm.weather().slowest = swarm.chance().any(5, 50, 500);
   }
 

@@ -47,7 +47,11 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
     for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
-      if (data.hasOpenLoss(copy, user)) {
+      // A removed service may be deployed again, and must then still be able to return.
+      if (data.hasOpenLoss(copy, user)
+          || (user.loss() == SlotUse.Loss.LEFT
+              && copy.state() == CopyState.FILLED
+              && data.service(user.service()).isEmpty())) {
         return Optional.of(
             "%s has left it unasked; return to it, or accept the loss first"
                 .formatted(user.slotName()));
