@@ -157,6 +157,21 @@ public record LocalData(SwarmView view) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();
   }
 
+  /** Returns the names of the anonymous volumes that a slot keeps. */
+  public List<String> anonymous(String service, long slot) {
+    return of(service).stream()
+        .filter(
+            record ->
+                currentUsers(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.service().equals(service)
+                                && user.slot() == slot
+                                && user.source().equals(AnonymousVolumes.SOURCE)))
+        .map(VolumeRecord::name)
+        .toList();
+  }
+
   /** Returns the current users whose services would miss the volume, at 0 replicas too. */
   public List<SlotUse> needing(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::wants).toList();

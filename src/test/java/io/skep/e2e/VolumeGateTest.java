@@ -177,6 +177,8 @@ final class VolumeGateTest {
     docker("rm " + old);
     createWith(
         "adopter", "--mount type=volume,dst=/d --label io.skep.volumes.anonymous=1:/d=" + volume);
+    assertThat(daemon.skep("run", "adopter", "--", "ls", "/d").err())
+        .contains("gets an empty volume in place of the anonymous volume");
     docker("service scale -d adopter=0");
     awaitNoContainers();
     assertThat(docker("volume prune --force")).doesNotContain(volume);

@@ -3,9 +3,11 @@ package io.skep.api.run;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.message.Duplex;
 import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.oneoff.RunOutcome;
 import io.skep.orchestrator.oneoff.RunRequest;
+import io.skep.state.LocalData;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +58,17 @@ final class RunSession {
     try (task) {
       task.keepLease();
       client.created(task.id(), container.name(), node);
+      task.now().stream()
+          .flatMap(
+              it ->
+                  new LocalData(task.view())
+                      .anonymous(OneOff.ownerName(it.serviceName()), it.slot()).stream())
+          .forEach(
+              volume ->
+                  client.notice(
+                      "the command gets an empty volume in place of the anonymous volume "
+                          + volume
+                          + "; use docker exec for its files"));
       RunOutcome failure = null;
       try {
         if (prepare(client) && start(client) && request.detach()) {

@@ -8,7 +8,6 @@ import io.skep.model.OneOff;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
-import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
@@ -87,7 +86,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         spec.filter(it -> LocalVolumes.withHomes(it).contains(home.source())).isPresent();
     List<String> volumes =
         home.source().equals(AnonymousVolumes.SOURCE)
-            ? anonymous(view, service, slot)
+            ? new LocalData(view).anonymous(service, slot)
             : List.of(home.volume());
     Use first = new Use(service, slot, home.source(), home.volume());
     if (!first.hasPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {
@@ -101,19 +100,6 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
               : "the volumes of " + first.slotName() + " are known only once it has a task there";
       join(all, new DataGroup(List.of(first), Set.of(home.volume()), obstacle));
     }
-  }
-
-  private static List<String> anonymous(SwarmView view, String service, long slot) {
-    LocalData data = new LocalData(view);
-    return data.of(service).stream()
-        .filter(
-            record ->
-                data.currentUsers(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.slot() == slot && user.source().equals(AnonymousVolumes.SOURCE)))
-        .map(VolumeRecord::name)
-        .toList();
   }
 
   /** Adds a group, merged with all that have a slot or a volume in common with it. */
