@@ -44,6 +44,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +124,7 @@ public final class CarelessStory {
   private final DataLedger ledger;
   private final List<HostDisk> hosts = new ArrayList<>();
   private final Map<String, Specs> specs = new HashMap<>();
+  private final Set<String> wasRemoved = new HashSet<>();
 
   private CarelessStory(long seed) {
     swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
@@ -239,13 +241,7 @@ public final class CarelessStory {
       case SCALE_TO_0 -> deploy(kind, it -> kind.replicas() == 0 ? it : it.replicas(0));
       case SCALE_UP, DEPLOY ->
           deploy(kind, it -> kind.replicas() == 0 ? it : it.replicas(kind.replicas()));
-      case REMOVE ->
-          swarm
-              .view()
-              .serviceNamed(kind.name())
-              .ifPresent(
-                  id ->
-                      swarm.users().service(id, new ServiceCommand.RemoveService(), swarm.user()));
+      case REMOVE -> remove(kind);
       case DRAIN -> makeAvailable(host, "drain");
       case ACTIVATE -> makeAvailable(host, "active");
       case MOVE -> move(kind);
@@ -301,6 +297,15 @@ public final class CarelessStory {
                     it -> new ServiceCommand.UpdateService(spec, it.value().revision()))
                 .orElse(new ServiceCommand.CreateService(spec)),
             swarm.user());
+  }
+
+  private void remove(Kind kind) {
+    wasRemoved.add(kind.name());
+    swarm
+        .view()
+        .serviceNamed(kind.name())
+        .ifPresent(
+            id -> swarm.users().service(id, new ServiceCommand.RemoveService(), swarm.user()));
   }
 
   private void makeAvailable(HostDisk host, String availability) {
@@ -385,10 +390,18 @@ public final class CarelessStory {
         if (throughSkep && host.node.isReachable()) {
           ledger.pruned(rows);
         }
-        // Whoever deletes the volume of a removed service asks for a new beginning.
+        // Whoever deletes the volume of a removed service asks for a new beginning. So does one who
+        // deletes it before the host has heard that the service is back.
+        boolean isNeeded =
+            host.expected.stream()
+                .anyMatch(
+                    it -> it.name().equals(name) && (it.spared() || !it.services().isEmpty()));
         Set<String> removed =
             ledger.owners(rows).stream()
-                .filter(it -> swarm.view().serviceNamed(it).isEmpty())
+                .filter(
+                    it ->
+                        swarm.view().serviceNamed(it).isEmpty()
+                            || (!isNeeded && wasRemoved.contains(it)))
                 .collect(Collectors.toSet());
         ledger.forgive(rows, removed);
       }
