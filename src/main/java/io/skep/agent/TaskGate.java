@@ -154,8 +154,9 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
               ? Stream.of(source)
                   .filter(it -> hasNamed && LocalVolumes.of(task.spec()).contains(it))
                   .map(it -> TaskTemplates.text(task, it))
-              : Stream.ofNullable(new SlotVolumes(engine).named(task, spec.mounts()))
-                  .flatMap(List::stream)
+              : Optional.ofNullable(new SlotVolumes(engine).named(task, spec.mounts()))
+                  .orElse(List.of())
+                  .stream()
                   .map(mount -> String.valueOf(mount.source()))
                   .filter(name -> isKept(task, name));
       names.forEach(name -> required.put(name, task.met().required().contains(source)));

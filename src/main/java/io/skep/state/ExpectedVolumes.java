@@ -12,9 +12,11 @@ import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -135,8 +137,7 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   private static Stream<ExpectedVolume.Service> service(ServiceSpec spec) {
-    return Stream.ofNullable(spec.taskTemplate())
-        .flatMap(task -> Stream.ofNullable(task.containerSpec()))
+    return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec).stream()
         .map(
             container ->
                 new ExpectedVolume.Service(String.valueOf(spec.name()), Program.of(container)));
