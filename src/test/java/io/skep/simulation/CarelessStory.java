@@ -431,6 +431,7 @@ public final class CarelessStory {
           && host.volumes().containsKey("shop_data")
           && host.expected.stream().anyMatch(it -> it.name().equals("shop_data"))
           && (!throughSkep || host.gate.beforeStart(request).isEmpty())) {
+        host.remove(name);
         host.node
             .engine()
             .create(
