@@ -56,10 +56,7 @@ final class ContentReceiver implements AutoCloseable {
       for (Step step = Step.read(in); step != Step.CLOSE; step = Step.read(in)) {
         switch (step) {
           case WRITE -> unwritten += write(file);
-          case PUNCH -> {
-            beforeChange(0);
-            file.punchHole(in.readLong(), in.readLong());
-          }
+          case PUNCH -> punch(file, in.readLong(), in.readLong());
           default -> throw Wire.unexpected(step + " inside a file");
         }
         if (unwritten >= BETWEEN_WRITES) {
@@ -108,6 +105,29 @@ final class ContentReceiver implements AutoCloseable {
     byte[] present = new byte[piece.length];
     int length = file.read(piece.offset, present, piece.length);
     return Arrays.equals(present, 0, length, bytes, 0, piece.length);
+  }
+
+  /**
+   * Makes a hole. A comparison accepts zeros in its place, because a file system with larger blocks
+   * than the sender's cannot store every hole.
+   */
+  private void punch(Inode file, long offset, long length) throws IOException {
+    if (mayChange || !hasOnlyZeros(file, offset, offset + length)) {
+      beforeChange(0);
+      file.punchHole(offset, length);
+    }
+  }
+
+  private boolean hasOnlyZeros(Inode file, long from, long to) throws IOException {
+    byte[] zeros = new byte[bytes.length];
+    for (long at = file.nextData(from); at < to; at = file.nextData(at + bytes.length)) {
+      Kernel.stopIfInterrupted();
+      int length = file.read(at, bytes, (int) Math.min(bytes.length, to - at));
+      if (!Arrays.equals(bytes, 0, length, zeros, 0, length)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Takes the rest of a {@link Step#NODE}. */
