@@ -41,6 +41,8 @@ want_tests() {
   want conntrack conntrack
   want curl curl
   want mkfs.ext4 e2fsprogs
+  want mkfs.xfs xfsprogs
+  want mkfs.btrfs btrfs-progs
   want socat socat
   want getfattr attr
   want setfacl acl

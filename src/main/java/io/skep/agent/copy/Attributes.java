@@ -28,9 +28,17 @@ record Attributes(
   private static final int MOST_EXTENDED_BYTES = 8 << 20;
   private static final List<String> COPIED = List.of("user.", "trusted.", "security.", ACL);
 
-  /** Each host's own kernel sets these. */
+  /**
+   * Attributes that are not copied, because each host's own kernel sets them. XFS lists each ACL a
+   * second time in its raw form, as {@code trusted.SGI_ACL_*}.
+   */
   private static final Set<String> OF_HOST =
-      Set.of("security.selinux", "security.evm", "security.ima");
+      Set.of(
+          "security.selinux",
+          "security.evm",
+          "security.ima",
+          "trusted.SGI_ACL_FILE",
+          "trusted.SGI_ACL_DEFAULT");
 
   /** Reads those of an inode, with the ids that they get on the receiver. */
   static Attributes of(Inode inode, Status status, Owners owners) throws FileException {
@@ -110,6 +118,7 @@ record Attributes(
       left -= value.length;
       extended.put(name, HexFormat.of().formatHex(value));
     }
+    extended.keySet().removeAll(OF_HOST); // A sender of release 0.4 includes the raw ACLs of XFS.
     return new Attributes(mode, user, group, accessed, modified, extended);
   }
 

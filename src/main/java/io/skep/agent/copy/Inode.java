@@ -180,8 +180,13 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     kernel.call(call, target(), kernel.text(name), kernel.address(), value.length, 0);
   }
 
+  /** Removes an extended attribute, unless it is gone already. */
   void removeAttribute(String name) throws FileException {
-    kernel.call(isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR, target(), kernel.text(name), 0);
+    Call call = isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR;
+    long result = kernel.attempt(call, target(), kernel.text(name), 0, 0, 0);
+    if (result != -Kernel.ENODATA) {
+      Kernel.checked(call, result);
+    }
   }
 
   @Override
