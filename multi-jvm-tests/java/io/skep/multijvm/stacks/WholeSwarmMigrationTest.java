@@ -268,7 +268,7 @@ final class WholeSwarmMigrationTest {
       String running = swarm.engine("m1").ok("ps", "-q");
       Ran refused = swarm.run("m1", "back", "--yes", "--without=w1");
       assertThat(refused.exit()).isEqualTo(1);
-      assertThat(refused.err()).contains("cannot read where the slots ran last", "--force");
+      assertThat(refused.err()).contains("cannot read where the slots have their data", "--force");
       assertThat(swarm.engine("m1").ok("ps", "-q")).isNotEmpty().isEqualTo(running);
       killAt(
           swarm.migrate("m1", List.of("back", "--yes", "--force", "--without=w1")),

@@ -1,5 +1,7 @@
 package io.skep.migration;
 
+import io.skep.model.constraint.ConstrainedNode;
+import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of a swarm, Docker's or Skep's, each by its name.
@@ -89,6 +92,7 @@ public record Inventory(
    * A node.
    *
    * @param manager the address of its control port; empty on a worker
+   * @param facts all that constraints can refer to; null in a file of release 0.4
    */
   public record Node(
       String id,
@@ -97,7 +101,23 @@ public record Inventory(
       Map<String, String> labels,
       String availability,
       String manager,
-      String system) {
+      String system,
+      @Nullable ConstrainedNode facts) {
+    /** Whether it meets a constraint, or the constraint refers to something that was not saved. */
+    boolean mayMeet(Constraint constraint) {
+      if (facts != null) {
+        return constraint.matches(facts);
+      }
+      String role = manages() ? "manager" : "worker";
+      return constraint.key().matches("(?i)node\\.ip|node\\.platform\\.arch|engine\\..*")
+          || constraint.matches(
+              new ConstrainedNode(id, hostname, "", role, system, "", labels, Map.of()));
+    }
+
+    Node withAvailability(String other) {
+      return new Node(id, hostname, down, labels, other, manager, system, facts);
+    }
+
     /** Whether it is a manager. */
     public boolean manages() {
       return !manager.isEmpty();

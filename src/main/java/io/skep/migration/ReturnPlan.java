@@ -1,8 +1,14 @@
 package io.skep.migration;
 
-import io.skep.model.spec.DataHosts;
+import io.skep.model.constraint.Constraint;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +25,7 @@ import java.util.TreeSet;
  *
  * @param replicas what each of these services has in the end
  * @param incomplete why a service gets fewer replicas than it had
- * @param postponed those of them that wait for a host
+ * @param postponed those of them that a later run can start, when their hosts are back or allowed
  */
 public record ReturnPlan(
     SortedMap<String, Long> replicas,
@@ -38,87 +44,129 @@ public record ReturnPlan(
    * Makes the plan.
    *
    * @param saved the swarm as it was before it stopped
-   * @param ready the ids of the nodes that are back
+   * @param docker the services that Docker Swarm has now, and the nodes that are back
+   * @param doubts see {@link ReturnHosts#doubts}; these slots are not started
    */
-  public static ReturnPlan of(Inventory saved, ImportScope.WholeSwarm scope, Set<String> ready) {
+  public static ReturnPlan of(
+      Inventory saved, ImportScope.WholeSwarm scope, Inventory docker, Map<String, String> doubts) {
     ReturnPlan plan =
         new ReturnPlan(new TreeMap<>(), new ArrayList<>(), new TreeMap<>(), new TreeSet<>());
-    ServiceImport services = new ImportPlan(saved, saved, Set.of(), scope).services();
     SortedMap<String, Deque<String>> open = new TreeMap<>();
-    saved
-        .services()
+    withData(saved, scope)
         .forEach(
-            (name, service) -> {
-              SlotHosts slots = services.slotHosts(service);
-              if (service.spec().replicas().orElse(0L) > 0
-                  && !service.hasEnded()
-                  && !slots.sources().isEmpty()
+            (name, slots) -> {
+              Inventory.Service present = docker.services().get(name);
+              if (present != null
+                  && present.id().equals(slots.service().id())
                   && (saved.nodes().size() > 1
+                      || !doubts.isEmpty()
                       || !slots.chosen().values().stream().allMatch(saved::hasHost))) {
-                open.put(name, plan.nodes(name, slots, ready));
+                open.put(name, plan.nodes(name, slots, present.spec(), docker, doubts));
               }
             });
     plan.addRounds(open);
     return plan;
   }
 
+  /** Returns the services that Docker Swarm would start, and whose slots have data, by name. */
+  static SortedMap<String, SlotHosts> withData(Inventory saved, ImportScope.WholeSwarm scope) {
+    ServiceImport services = new ImportPlan(saved, saved, Set.of(), scope).services();
+    SortedMap<String, SlotHosts> all = new TreeMap<>();
+    saved.services().forEach((name, service) -> all.put(name, services.slotHosts(service)));
+    all.values()
+        .removeIf(
+            it ->
+                it.service().spec().replicas().orElse(0L) == 0
+                    || it.service().hasEnded()
+                    || it.sources().isEmpty());
+    return all;
+  }
+
   /**
-   * Returns the saved swarm, with the hosts on which its slots have run last in the new one. A slot
-   * may have been moved there, and has its newest data on that host.
+   * Returns why Docker Swarm would not run a slot on a host, as a clause that follows the host's
+   * name; empty if it would.
+   *
+   * @param taken the hosts of the service's earlier slots
    */
-  public static Inventory following(Inventory saved, Inventory now, ImportScope.WholeSwarm scope) {
-    ServiceImport before = new ImportPlan(saved, saved, Set.of(), scope).services();
-    ServiceImport since = new ImportPlan(now, now, Set.of(), scope).services();
-    SortedMap<String, Inventory.Service> services = new TreeMap<>(saved.services());
-    services.replaceAll(
-        (name, service) -> {
-          SortedMap<Long, String> hosts = before.slotHosts(service).hosts(FoundData.NOTHING);
-          Inventory.Service copy = now.services().get(name);
-          if (copy == null || hosts.isEmpty()) {
-            return service;
-          }
-          SlotHosts slots = since.slotHosts(copy);
-          hosts.replaceAll((slot, host) -> slots.ranOn(slot).stream().findFirst().orElse(host));
-          hosts.values().removeIf(SlotHosts.UNKNOWN::equals);
-          return hosts.isEmpty()
-              ? service
-              : service.with(service.spec().withLabel(DataHosts.LABEL, DataHosts.value(hosts)));
-        });
-    return saved.withServices(services);
+  static Optional<String> obstacle(
+      ServiceSpec spec, Inventory swarm, String host, Collection<String> taken) {
+    Inventory.Node node = node(swarm, host).orElse(null);
+    if (node == null || node.availability().equals("drain")) {
+      return Optional.of(
+          node == null ? "which is not in Docker Swarm" : "which is drained in Docker Swarm");
+    }
+    Optional<Placement> placement =
+        Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement);
+    long max = placement.map(Placement::maxReplicas).orElse(0L);
+    if (max > 0 && Collections.frequency(taken, host) >= max) {
+      return Optional.of("where Docker Swarm runs at most %d of its replicas".formatted(max));
+    }
+    return placement.map(Placement::constraints).orElse(List.of()).stream()
+        .filter(text -> !node.mayMeet(Constraint.lenient(text)))
+        .findFirst()
+        .map(text -> "which its constraint %s excludes in Docker Swarm".formatted(text));
+  }
+
+  /** Returns the node of a host; of several, one that is not down. */
+  static Optional<Inventory.Node> node(Inventory swarm, String host) {
+    return swarm.nodes().stream()
+        .filter(node -> node.hostname().equals(host))
+        .min(Comparator.comparing(Inventory.Node::down));
   }
 
   /**
    * Returns the node of each slot, up to the first that Docker Swarm cannot put beside its data.
    */
-  private Deque<String> nodes(String name, SlotHosts slots, Set<String> ready) {
+  private Deque<String> nodes(
+      String name,
+      SlotHosts slots,
+      ServiceSpec present,
+      Inventory docker,
+      Map<String, String> doubts) {
     long wanted = slots.service().spec().replicas().orElseThrow();
+    List<String> hosts = new ArrayList<>();
     Deque<String> nodes = new ArrayDeque<>();
     for (Map.Entry<Long, String> slot : slots.hosts(FoundData.NOTHING).entrySet()) {
       String host = slot.getValue();
       if (nodes.size() == wanted || host.equals(SlotHosts.UNKNOWN)) {
         continue;
       }
+      // All nodes are drained until the plan runs, so their saved availability counts.
       Optional<Inventory.Node> node =
-          slots.source().nodes().stream()
-              .filter(each -> each.hostname().equals(host) && ready.contains(each.id()))
-              .findFirst();
-      if (node.isEmpty()) {
-        incomplete.put(
-            name, "slot %d has its data on %s, which is down".formatted(slot.getKey(), host));
+          node(docker, host)
+              .map(
+                  it ->
+                      it.withAvailability(slots.source().node(it.id()).orElse(it).availability()));
+      Optional<String> obstacle =
+          node.isEmpty()
+              ? Optional.of("which is down")
+              : obstacle(present, docker.withNodes(List.of(node.get())), host, hosts);
+      String why = doubts.get(name + "." + slot.getKey());
+      if (why == null && obstacle.isPresent()) {
+        why = "has its data on %s, %s".formatted(host, obstacle.get());
         postponed.add(name);
+      } else if (why == null && slots.hasDataPerSlot() && slot.getKey() != nodes.size() + 1L) {
+        why =
+            "has its data on %s, but Docker Swarm would fill slot %d first"
+                .formatted(host, nodes.size() + 1);
+      }
+      if (why != null) {
+        incomplete.put(name, "slot %d %s".formatted(slot.getKey(), why));
         break;
       }
-      if (slots.hasDataPerSlot() && slot.getKey() != nodes.size() + 1L) {
-        incomplete.put(
-            name,
-            "slot %d has its data on %s, but Docker Swarm would fill slot %d first"
-                .formatted(slot.getKey(), host, nodes.size() + 1));
-        break;
-      }
-      nodes.add(node.get().id());
+      hosts.add(host);
+      nodes.add(node.orElseThrow().id());
     }
     replicas.put(name, incomplete.containsKey(name) ? nodes.size() : wanted);
     return nodes;
+  }
+
+  /** Leaves a service at 0 replicas, because Docker Swarm has not placed one of its slots. */
+  public void postpone(String service) {
+    replicas.put(service, 0L);
+    incomplete.put(service, "Docker Swarm has no room for it on the host with its data");
+    postponed.add(service);
+    rounds.forEach(round -> round.replicas().remove(service));
   }
 
   private void addRounds(SortedMap<String, Deque<String>> open) {

@@ -174,7 +174,7 @@ record SlotHosts(
   }
 
   /** Returns the slots that have tasks, and those that scaling up would add; at least one. */
-  private Set<Long> slots() {
+  Set<Long> slots() {
     Set<Long> slots =
         service.tasks().stream()
             .map(Inventory.Task::slot)
@@ -226,6 +226,15 @@ record SlotHosts(
             .filter(name -> !hasDataPerSlot() || name.contains(".Task.Slot"))
             .toList();
     List<String> volumes = telling.stream().filter(name -> !name.startsWith("/")).toList();
+    return (volumes.isEmpty() ? telling : volumes).stream().map(name -> expanded(name, slot, host));
+  }
+
+  /** Whether a slot mounts the volume of this name when it runs on this host. */
+  boolean mounts(long slot, String host, String volume) {
+    return sources().stream().anyMatch(name -> expanded(name, slot, host).equals(volume));
+  }
+
+  private String expanded(String name, long slot, String host) {
     TaskContext context =
         new TaskContext(
             service.id(),
@@ -238,10 +247,6 @@ record SlotHosts(
             "",
             "",
             Long.toString(slot));
-    return (volumes.isEmpty() ? telling : volumes).stream().map(name -> expanded(name, context));
-  }
-
-  private static String expanded(String name, TaskContext context) {
     try {
       return Template.expand(name, context.dot());
     } catch (TemplateException e) {

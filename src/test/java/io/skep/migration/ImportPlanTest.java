@@ -114,7 +114,9 @@ final class ImportPlanTest {
 
   @Test
   void aCopyHasNamesForIdsAndThePortsThatWereChosen() throws IOException {
-    source.nodes().add(new Inventory.Node("n1", "alpha", false, Map.of(), "active", "", "linux"));
+    source
+        .nodes()
+        .add(new Inventory.Node("n1", "alpha", false, Map.of(), "active", "", "linux", null));
     String old =
         "{'Networks':[{'Target':'id'}],'TaskTemplate':{'Placement':{'Constraints':['node.id != n1','a==b']}}}";
     source
@@ -146,13 +148,19 @@ final class ImportPlanTest {
           .nodes()
           .add(
               new Inventory.Node(
-                  "old-" + name, name, false, Map.of("zone", "a"), "active", "", "linux"));
+                  "old-" + name, name, false, Map.of("zone", "a"), "active", "", "linux", null));
     }
-    target.nodes().add(new Inventory.Node("1", "absent", true, Map.of(), "active", "", "linux"));
     target
         .nodes()
-        .add(new Inventory.Node("2", "done", false, Map.of("zone", "b"), "active", "", "linux"));
-    target.nodes().add(new Inventory.Node("3", "fresh", false, Map.of(), "active", "", "linux"));
+        .add(new Inventory.Node("1", "absent", true, Map.of(), "active", "", "linux", null));
+    target
+        .nodes()
+        .add(
+            new Inventory.Node(
+                "2", "done", false, Map.of("zone", "b"), "active", "", "linux", null));
+    target
+        .nodes()
+        .add(new Inventory.Node("3", "fresh", false, Map.of(), "active", "", "linux", null));
     assertThat(rows(Set.of(), Set.of()))
         .containsExactly(
             "WAIT absent: has not joined yet", "KEEP done: has all labels", "LABEL fresh: ");

@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** What would be lost is refused before anything stops, and the way back finds the data. */
 final class MigrationPlanTest {
-  private static final Set<String> ALL_BACK = Set.of("idm1", "idw1", "idw2");
-
   private final OldSwarm old = new OldSwarm();
 
   private MigrationPlan plan() {
@@ -27,7 +25,7 @@ final class MigrationPlanTest {
     old.source.nodes().add(OldSwarm.node("w1", false));
     old.source
         .nodes()
-        .add(new Inventory.Node("x", "win", false, Map.of(), "active", "", "windows"));
+        .add(new Inventory.Node("x", "win", false, Map.of(), "active", "", "windows", null));
     old.source.secrets().put("known", new PayloadSpec("known", null, null, null));
     old.source.secrets().put("lost", new PayloadSpec("lost", null, null, null));
     old.add("perNode", "app", volume("d-{{.Node.ID}}"), "1@w1:running");
@@ -77,7 +75,7 @@ final class MigrationPlanTest {
         "3@w2:running",
         "4@w1:running");
     old.add("web", "app", "", "1@w1:running");
-    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, ALL_BACK);
+    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, old.source, Map.of());
     assertThat(plan.rounds())
         .map(round -> round.node() + round.replicas())
         .containsExactly("idw2{db=1}", "idw1{kv=1}", "idw2{kv=3}", "idw1{kv=4}");
@@ -119,30 +117,13 @@ final class MigrationPlanTest {
   }
 
   @Test
-  void theWayBackFollowsASlotThatHasMovedInSkep() {
-    old.add("db", "app", volume("data"), "1@m1:running");
-    old.add("kv", "app", volume("keys"), "1@w2:running");
-    old.add("new", "app", volume("files"), "1@w2:running");
-    OldSwarm skep = new OldSwarm();
-    skep.source.nodes().add(OldSwarm.node("w3", false));
-    skep.add("db", "app", volume("data"), "1@:pending", "1@w1:shutdown", "1@m1:shutdown");
-    skep.add("kv", "app", volume("keys"), "1@:pending");
-    skep.add("new", "app", volume("files"), "1@w3:running");
-    ReturnPlan plan =
-        ReturnPlan.of(ReturnPlan.following(old.source, skep.source, WHOLE), WHOLE, ALL_BACK);
-    assertThat(plan.rounds())
-        .map(round -> round.node() + round.replicas())
-        .containsExactly("idw1{db=1}", "idw2{kv=1}");
-    assertThat(plan.postponed()).containsExactly("new");
-  }
-
-  @Test
   void theWayBackStartsNoSlotThatItCannotPutBesideItsData() {
     old.add("db", "app", volume("data"), "1@w2:running");
     old.addWith(
         "gap", "app", volume("d{{.Task.Slot}}"), replicas(2), "1@w1:running", "3@m1:running");
     old.addWith("same", "app", volume("d"), replicas(2), "1@w1:running", "3@m1:running");
-    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, Set.of("idm1", "idw1"));
+    Inventory back = old.source.withNodes(old.source.nodes().subList(0, 2));
+    ReturnPlan plan = ReturnPlan.of(old.source, WHOLE, back, Map.of());
     assertThat(plan.replicas()).isEqualTo(Map.of("db", 0L, "gap", 1L, "same", 2L));
     assertThat(plan.incomplete())
         .isEqualTo(

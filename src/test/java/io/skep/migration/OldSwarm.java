@@ -33,7 +33,7 @@ final class OldSwarm {
 
   static Inventory.Node node(String host, boolean down) {
     String manager = host.startsWith("m") ? host + ":2377" : "";
-    return new Inventory.Node("id" + host, host, down, Map.of(), "active", manager, "linux");
+    return new Inventory.Node("id" + host, host, down, Map.of(), "active", manager, "linux", null);
   }
 
   /**

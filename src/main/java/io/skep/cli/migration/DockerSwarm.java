@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -22,7 +20,7 @@ import java.util.stream.Collectors;
 record DockerSwarm(ApiClient engine, Progress progress) {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Keeps the swarm from starting a task on another node than that with its data. */
+  /** Keeps the swarm from starting a task away from its data. Also works on Skep's API. */
   void pause() {
     setAvailability(node -> node.availability().equals("drain") ? "drain" : "pause");
   }
@@ -88,12 +86,11 @@ record DockerSwarm(ApiClient engine, Progress progress) {
 
   /** Starts the stopped tasks again, and returns the plan by which it did. */
   ReturnPlan restart(SavedSwarm saved) {
-    SortedMap<String, Inventory.Service> services = new TreeMap<>(saved.inventory().services());
-    List<String> present =
-        engine.get("/services").valueStream().map(it -> it.path("ID").asText()).toList();
-    services.values().removeIf(service -> !present.contains(service.id()));
-    Inventory old = saved.inventory().withServices(services);
-    ReturnPlan plan = ReturnPlan.of(old, saved.scope(), nodesUp());
+    Inventory old = saved.inventory();
+    Inventory now = SwarmReader.slots(engine);
+    Set<String> up = nodesUp();
+    List<Inventory.Node> back = now.nodes().stream().filter(it -> up.contains(it.id())).toList();
+    ReturnPlan plan = ReturnPlan.of(old, saved.scope(), now.withNodes(back), saved.doubts());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
     progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));
     activate(old);
@@ -105,7 +102,9 @@ record DockerSwarm(ApiClient engine, Progress progress) {
       pause();
       Updates.spec(engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
       round.replicas().forEach((service, replicas) -> scale(old, service, replicas));
-      progress.require(LIMIT, () -> unplaced(old, round));
+      progress
+          .await(LIMIT, () -> unplaced(old, round).stream().map(it -> "a node for " + it).toList())
+          .ifPresent(_ -> unplaced(old, round).forEach(service -> withdraw(old, plan, service)));
     }
     activate(old);
     // The second update makes the previous spec, to which a rollback leads, one with all replicas.
@@ -136,8 +135,21 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         .filter(
             each ->
                 !isPlaced(tasks.getOrDefault(id(saved, each.getKey()), List.of()), each.getValue()))
-        .map(each -> "a node for " + each.getKey() + "." + each.getValue())
+        .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Removes a service's tasks, as a pending one would start empty once other nodes are active. */
+  private void withdraw(Inventory saved, ReturnPlan plan, String service) {
+    plan.postpone(service);
+    scale(saved, service, 0);
+    progress.require(
+        LIMIT,
+        () ->
+            SwarmReader.tasks(engine).getOrDefault(id(saved, service), List.of()).stream()
+                .filter(Inventory.Task::wanted)
+                .map(task -> service + "." + task.slot() + " to be removed")
+                .toList());
   }
 
   private static boolean isPlaced(List<Inventory.Task> tasks, long lastSlot) {

@@ -5,7 +5,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.migration.HostRecord.Stage;
-import io.skep.migration.Inventory;
+import io.skep.migration.ReturnHosts;
 import io.skep.migration.ReturnPlan;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -43,7 +43,8 @@ final class MigrateBackCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "if Skep cannot list its tasks, start slots on their hosts from before the move")
+          "leave the slots stopped that cannot start on their data; if Skep cannot list its volumes,"
+              + " start slots on their hosts from before the move")
   boolean force;
 
   @Override
@@ -67,6 +68,9 @@ final class MigrateBackCommand implements Callable<Integer> {
         record
             .filter(it -> it.stage() != Stage.PAUSING && it.stage() != Stage.RETURNING)
             .isPresent();
+    if (begins && consent.dryRun && record.get().movesFirst() && isInSkep(host, record.get())) {
+      var _ = withHosts(host, record.get());
+    }
     if ((begins || consent.dryRun)
         && !consent.allows(
             "bring Docker Swarm back, with the specs from before the move and today's data",
@@ -94,7 +98,8 @@ final class MigrateBackCommand implements Callable<Integer> {
           new HostRecord(Stage.RETURNED, host.folder().rest().toString(), host.docker().info());
       host.file(later).write(rest.get());
       host.folder().write(later);
-      host.progress().say("When the missing hosts are back, run this again to start their slots");
+      host.progress()
+          .say("When these hosts are back and can take their slots, run this again to start them");
     }
     options.api.print(spec, result, _ -> {});
   }
@@ -142,28 +147,35 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   /**
-   * Notes where each slot ran last. Other hosts may have left, so Skep may have no leader. Until
-   * the move is complete, slots are where Docker Swarm had them.
+   * Returns the saved swarm with the host of each slot's data, or refuses the way back. Skep may
+   * have no leader. Until the move is complete, slots are where Docker Swarm had them.
    */
-  private void noteHosts(MovingHost host, HostRecord record) {
-    SavedSwarmFile file = host.file(record);
-    SavedSwarm saved = file.read();
-    Inventory now;
+  private SavedSwarm withHosts(MovingHost host, HostRecord record) {
+    SavedSwarm saved = host.file(record).read();
+    ReturnHosts.Skep now;
     try {
       host.skep().api().allowStale(_ -> {});
-      now = SwarmReader.slots(host.skep().api());
+      now = SwarmReader.data(host.skep().api());
     } catch (CommandFailed e) {
       if (record.stage() == Stage.MOVED && !force) {
         throw new CommandFailed(
-            "cannot read where the slots ran last, so nothing was changed (add --force if no slot"
-                + " with data has changed its host since the move): "
+            "cannot read where the slots have their data, so nothing was changed (add --force if no"
+                + " slot with data has changed its host since the move): "
                 + e.getMessage());
       }
-      host.progress()
-          .say("warning: slots start on their hosts from before the move: " + e.getMessage());
-      return;
+      host.progress().say("warning: slots start on their last known hosts: " + e.getMessage());
+      return saved;
     }
-    file.write(saved.with(ReturnPlan.following(saved.inventory(), now, saved.scope())));
+    ReturnHosts hosts = ReturnHosts.of(saved.inventory(), saved.scope(), now);
+    hosts
+        .refusals()
+        .forEach(line -> host.progress().say((force ? "warning: " : "refused: ") + line));
+    if (!hosts.refusals().isEmpty() && !force) {
+      throw new CommandFailed(
+          "Docker Swarm could not start every slot on its data, so nothing was changed. Mend that"
+              + " and run this again, or add --force to go back with those slots stopped");
+    }
+    return saved.with(hosts);
   }
 
   /**
@@ -171,13 +183,13 @@ final class MigrateBackCommand implements Callable<Integer> {
    */
   private HostRecord leaveSkep(MovingHost host, HostRecord before) throws IOException {
     HostRecord record = before;
-    boolean inSkep = !host.docker().isInSwarm() && mayBeInSkep(host, record);
+    boolean inSkep = isInSkep(host, record);
+    if (inSkep && record.movesFirst()) {
+      host.file(record).write(withHosts(host, record));
+    }
     if (record.stage() != Stage.RETURNING) {
       if (inSkep && record.attachments().isEmpty()) {
         record = record.with(new PlainContainers(host.engine()).attachments());
-      }
-      if (inSkep && record.movesFirst()) {
-        noteHosts(host, record);
       }
       record = host.folder().write(record.at(Stage.RETURNING));
     }
@@ -189,7 +201,10 @@ final class MigrateBackCommand implements Callable<Integer> {
     return record;
   }
 
-  private static boolean mayBeInSkep(MovingHost host, HostRecord record) {
+  private static boolean isInSkep(MovingHost host, HostRecord record) {
+    if (host.docker().isInSwarm()) {
+      return false;
+    }
     try {
       return host.skep().isInSwarm();
     } catch (CommandFailed e) {

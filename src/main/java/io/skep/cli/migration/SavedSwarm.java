@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
 import io.skep.migration.MigrationPlan;
+import io.skep.migration.ReturnHosts;
+import io.skep.model.Immutable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param secrets the values that are known, by the names of their secrets
  * @param sharedPaths see {@link ImportScope.WholeSwarm}
  * @param identity that of the new swarm, with its keys; null once the move is finished
+ * @param doubts see {@link ReturnHosts#doubts}; empty until the way back begins
  */
 record SavedSwarm(
     JsonNode settings,
@@ -27,7 +30,11 @@ record SavedSwarm(
     Inventory inventory,
     Map<String, SecretValue> secrets,
     List<String> sharedPaths,
-    @Nullable JsonNode identity) {
+    @Nullable JsonNode identity,
+    Map<String, String> doubts) {
+  SavedSwarm {
+    doubts = Immutable.sortedOrEmpty(doubts); // A file of release 0.4 lacks the field.
+  }
 
   /**
    * The value of a secret, in Base64.
@@ -78,7 +85,14 @@ record SavedSwarm(
 
   /** Returns the same swarm with other objects. */
   SavedSwarm with(Inventory other) {
-    return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity);
+    return new SavedSwarm(settings, manager, other, secrets, sharedPaths, identity, doubts);
+  }
+
+  /** Returns the same swarm with the hosts on which its slots start on the way back. */
+  SavedSwarm with(ReturnHosts hosts) {
+    Inventory placed = inventory.withServices(hosts.services());
+    return new SavedSwarm(
+        settings, manager, placed, secrets, sharedPaths, identity, hosts.doubts());
   }
 
   /** Returns the same swarm with only these services, and without secrets. */
@@ -90,7 +104,7 @@ record SavedSwarm(
 
   /** Returns the same swarm without keys and values of secrets. */
   SavedSwarm withoutSecrets() {
-    return new SavedSwarm(settings, manager, inventory, Map.of(), sharedPaths, null);
+    return new SavedSwarm(settings, manager, inventory, Map.of(), sharedPaths, null, doubts);
   }
 
   /** Leaves out the secrets. */

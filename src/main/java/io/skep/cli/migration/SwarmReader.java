@@ -5,9 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.migration.Inventory;
+import io.skep.migration.ListedVolume;
+import io.skep.migration.ReturnHosts;
 import io.skep.migration.compose.SwarmObjects;
 import io.skep.model.Immutable;
 import io.skep.model.UrlText;
+import io.skep.model.constraint.ConstrainedNode;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.PayloadSpec;
@@ -23,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -103,6 +107,32 @@ final class SwarmReader {
         nodes(api),
         Map.of(),
         new TreeMap<>());
+  }
+
+  /** Returns where Skep has its slots and their volumes. */
+  static ReturnHosts.Skep data(ApiClient skep) {
+    Set<String> moving = moving(skep); // First, so that no move can end unseen after the records.
+    List<ListedVolume> volumes =
+        skep.get("/skep/v1/data")
+            .path("volumes")
+            .valueStream()
+            .map(it -> read(it, ListedVolume.class))
+            .toList();
+    return new ReturnHosts.Skep(slots(skep), volumes, moving);
+  }
+
+  private static Set<String> moving(ApiClient skep) {
+    try {
+      return skep.get("/skep/v1/moves")
+          .path("moves")
+          .valueStream()
+          .filter(move -> move.path("phase").asText().matches("copying|stopping|switching"))
+          .flatMap(move -> move.findValues("slots").stream().flatMap(JsonNode::valueStream))
+          .map(JsonNode::asText)
+          .collect(Collectors.toSet());
+    } catch (CommandFailed _) {
+      return Set.of(); // Only a leader lists moves, and without a leader no move goes on.
+    }
   }
 
   /** Returns the swarm that is copied to. Listing volumes takes another right. */
@@ -203,14 +233,28 @@ final class SwarmReader {
   }
 
   private static Inventory.Node node(JsonNode json) {
+    Map<String, String> engineLabels = new TreeMap<>();
+    json.at("/Description/Engine/Labels")
+        .forEachEntry((key, value) -> engineLabels.put(key, value.asText()));
+    ConstrainedNode facts =
+        new ConstrainedNode(
+            json.path("ID").asText(),
+            json.at("/Description/Hostname").asText(),
+            json.at("/Status/Addr").asText(),
+            json.at("/Spec/Role").asText(),
+            json.at("/Description/Platform/OS").asText("linux"),
+            json.at("/Description/Platform/Architecture").asText(),
+            Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()),
+            engineLabels);
     return new Inventory.Node(
-        json.path("ID").asText(),
-        json.at("/Description/Hostname").asText(),
+        facts.id(),
+        facts.hostname(),
         json.at("/Status/State").asText().equals("down"),
-        Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()),
+        facts.labels(),
         json.at("/Spec/Availability").asText(),
         json.at("/ManagerStatus/Addr").asText(),
-        json.at("/Description/Platform/OS").asText("linux"));
+        facts.os(),
+        facts);
   }
 
   static <T extends Record> T read(JsonNode json, Class<T> type) {

@@ -69,7 +69,8 @@ final class SwarmSurvey {
             .orElseGet(
                 () ->
                     PlainJson.MAPPER.valueToTree(
-                        SwarmIdentity.create(id, Instant.now(), new SecureRandom()))));
+                        SwarmIdentity.create(id, Instant.now(), new SecureRandom()))),
+        Map.of());
   }
 
   private Map<String, SecretValue> secrets(

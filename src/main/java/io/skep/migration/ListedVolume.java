@@ -1,0 +1,28 @@
+package io.skep.migration;
+
+import java.util.List;
+
+/** The current copy of a local volume, as {@code GET /skep/v1/data} lists it. */
+public record ListedVolume(
+    String name, Node node, String state, List<User> users, List<OldCopy> oldCopies) {
+  /** The node that has a copy; its name is the host name. */
+  public record Node(String name) {}
+
+  /** A slot that mounts the volume. */
+  public record User(String service, long slot) {}
+
+  /**
+   * An earlier copy.
+   *
+   * @param left whether the slot has started without it, and nobody has accepted that
+   */
+  public record OldCopy(Node node, boolean left) {}
+
+  boolean wasOn(String host) {
+    return oldCopies.stream().anyMatch(copy -> copy.node().name().equals(host));
+  }
+
+  boolean isLost() {
+    return state.matches("missing|removed|emptied|moved");
+  }
+}
