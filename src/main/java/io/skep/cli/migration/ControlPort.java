@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
 
 /** The control port of a manager, on which Docker Swarm or Skep may answer. */
 record ControlPort(String host, int port) {
@@ -50,6 +51,21 @@ record ControlPort(String host, int port) {
       return root.results().findFirst().map(MatchResult::group);
     } catch (IOException e) {
       return Optional.empty();
+    }
+  }
+
+  /** Whether a manager of the swarm with this root certificate answers. */
+  boolean isManagerOf(String root) {
+    try (Socket plain = connect(port);
+        SSLSocket tls =
+            (SSLSocket)
+                JoinTrust.managersOf(root)
+                    .getSocketFactory()
+                    .createSocket(plain, host, port, true)) {
+      tls.startHandshake();
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 

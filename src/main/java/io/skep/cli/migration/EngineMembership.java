@@ -72,6 +72,32 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   }
 
   /**
+   * Waits until this host may leave Skep. The first manager leaves before all others, because it
+   * may refuse, and because Skep would start the slots of a host that has left on empty volumes. A
+   * worker also waits until a manager is back, as a silent Skep may only be restarting.
+   */
+  void awaitTurnToReturn(HostRecord host) throws IOException {
+    List<String> managers = directory.managers();
+    String root = directory.rootCertificate();
+    boolean manages = directory.node().isManager();
+    List<String> first = host.firstManager() == null ? managers : List.of(host.firstManager());
+    progress.require(
+        Progress.NO_LIMIT,
+        () -> {
+          List<String> inSkep = stillInSkep(manages ? first : managers);
+          if (manages) {
+            return inSkep.size() == first.size()
+                ? List.of("'skep migrate back' on the first manager")
+                : List.of();
+          }
+          return !inSkep.isEmpty()
+                  || managers.stream().anyMatch(it -> ControlPort.at(it).isManagerOf(root))
+              ? inSkep
+              : List.of("a manager to be back in Docker Swarm");
+        });
+  }
+
+  /**
    * Has the engine load the kept directory, and waits until it is its former node. A manager needs
    * most managers for that, and a worker needs a leader.
    */

@@ -2,6 +2,7 @@ package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far this host has come, so that an interrupted command can go on.
@@ -10,13 +11,16 @@ import java.util.List;
  * @param membership the section {@code Swarm} of the engine's info, from before the move
  * @param attachments those of plain containers that are still to be made again
  * @param sendsLogins whether the services get the user's registry logins
+ * @param firstManager the address of the manager that moves first; null on that manager, and in a
+ *     record of release 0.4
  */
 record HostRecord(
     Stage stage,
     String file,
     JsonNode membership,
     List<PlainContainers.Attachment> attachments,
-    boolean sendsLogins) {
+    boolean sendsLogins,
+    @Nullable String firstManager) {
 
   /** In the order in which a host passes them. */
   enum Stage {
@@ -41,19 +45,19 @@ record HostRecord(
   }
 
   HostRecord(Stage stage, String file, JsonNode membership) {
-    this(stage, file, membership, List.of(), false);
+    this(stage, file, membership, List.of(), false, null);
   }
 
   HostRecord withLogins() {
-    return new HostRecord(stage, file, membership, attachments, true);
+    return new HostRecord(stage, file, membership, attachments, true, firstManager);
   }
 
   HostRecord at(Stage next) {
-    return new HostRecord(next, file, membership, attachments, sendsLogins);
+    return new HostRecord(next, file, membership, attachments, sendsLogins, firstManager);
   }
 
   HostRecord with(List<PlainContainers.Attachment> others) {
-    return new HostRecord(stage, file, membership, others, sendsLogins);
+    return new HostRecord(stage, file, membership, others, sendsLogins, firstManager);
   }
 
   boolean movesFirst() {

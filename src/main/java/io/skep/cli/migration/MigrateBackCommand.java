@@ -178,6 +178,16 @@ final class MigrateBackCommand implements Callable<Integer> {
     return saved.with(hosts);
   }
 
+  /** Keeps the managers that stay in Skep from starting this host's slots on empty volumes. */
+  private static void pauseSkep(MovingHost host) {
+    try {
+      host.skep().api().allowStale(_ -> {});
+      new DockerSwarm(host.skep().api(), host.progress()).pause();
+    } catch (CommandFailed e) {
+      host.progress().say("warning: cannot pause Skep's nodes: " + e.getMessage());
+    }
+  }
+
   /**
    * Skep is not asked if the host never got there, so a daemon that does not start is no obstacle.
    */
@@ -186,6 +196,8 @@ final class MigrateBackCommand implements Callable<Integer> {
     boolean inSkep = isInSkep(host, record);
     if (inSkep && record.movesFirst()) {
       host.file(record).write(withHosts(host, record));
+    } else if (inSkep) {
+      host.docker().awaitTurnToReturn(record);
     }
     if (record.stage() != Stage.RETURNING) {
       if (inSkep && record.attachments().isEmpty()) {
@@ -194,6 +206,9 @@ final class MigrateBackCommand implements Callable<Integer> {
       record = host.folder().write(record.at(Stage.RETURNING));
     }
     if (inSkep) {
+      if (host.docker().directory().node().isManager()) {
+        pauseSkep(host);
+      }
       new PlainContainers(host.engine()).detachStopped(record.attachments());
       host.skep().leave();
       host.progress().say("This host has left Skep");

@@ -99,7 +99,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
           "the manager does not expect this token at %s (expected: this host's command of the plan)"
               .formatted(manager));
     }
-    return new HostRecord(Stage.PLANNED, "", membership);
+    return new HostRecord(Stage.PLANNED, "", membership, List.of(), false, manager.toString());
   }
 
   /** Returns Skep's root certificate once it runs there; empty if another command is awaited. */
