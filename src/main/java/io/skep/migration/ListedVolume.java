@@ -2,9 +2,18 @@ package io.skep.migration;
 
 import java.util.List;
 
-/** The current copy of a local volume, as {@code GET /skep/v1/data} lists it. */
+/**
+ * The current copy of a local volume, as {@code GET /skep/v1/data} lists it.
+ *
+ * @param problem why its users are not healthy, such as a start after it was lost; or empty
+ */
 public record ListedVolume(
-    String name, Node node, String state, List<User> users, List<OldCopy> oldCopies) {
+    String name,
+    Node node,
+    String state,
+    String problem,
+    List<User> users,
+    List<OldCopy> oldCopies) {
   /** The node that has a copy; its name is the host name. */
   public record Node(String name) {}
 

@@ -129,10 +129,12 @@ public record ReturnHosts(
               "choose a copy with 'skep data return %s' or 'skep data accept %s'"
                   .formatted(name(), service));
         }
+        String remedy = "see 'skep data volumes %s'".formatted(service);
         if (volume.isLost() || !volume.node().name().equals(host)) {
-          return doubt(
-              "lacks its volume %s on %s".formatted(volume.name(), host),
-              "see 'skep data volumes %s'".formatted(service));
+          return doubt("lacks its volume %s on %s".formatted(volume.name(), host), remedy);
+        }
+        if (!volume.problem().isEmpty()) {
+          return doubt("is not healthy (%s)".formatted(volume.problem()), remedy);
         }
       }
       return runningOn()

@@ -87,6 +87,16 @@ final class ReturnHostsTest {
   }
 
   @Test
+  void aSlotThatHasStartedEmptyOnItsOwnHostIsRefused() {
+    old.add("db", "app", volume("data"), "1@w1:running");
+    List<ListedVolume.User> users = List.of(new ListedVolume.User("db", 1));
+    volumes.add(
+        new ListedVolume(
+            "data", new ListedVolume.Node("w1"), "filled", "it was lost", users, List.of()));
+    assertThat(hosts().doubts()).isEqualTo(Map.of("db.1", "is not healthy (it was lost)"));
+  }
+
+  @Test
   void aBindMountIsFollowedOnlyIfTheLabelNamesItsNewHost() {
     old.add("db", "app", volume("/srv/db"), "1@m1:running");
     skep.add("db", "app", volume("/srv/db"), "1@w1:running");
@@ -222,7 +232,7 @@ final class ReturnHostsTest {
     List<ListedVolume.User> users = List.of(new ListedVolume.User(service, slot));
     volumes.add(
         new ListedVolume(
-            name, new ListedVolume.Node(host), state, users, Stream.of(copies).toList()));
+            name, new ListedVolume.Node(host), state, "", users, Stream.of(copies).toList()));
   }
 
   private ReturnHosts.Skep state() {
