@@ -101,6 +101,27 @@ final class ReturnWithDataTest {
     }
   }
 
+  @Test
+  void theRecordsAreFollowedWithoutAQuorum() {
+    try (MovingSwarm swarm = new MovingSwarm(List.of("m1", "m2"))) {
+      swarm.start();
+      createDatabase(swarm, "db", "m2", "--constraint=node.hostname==m2");
+      run(swarm.docker(), "service update -d --constraint-rm=node.hostname==m2 db");
+      migrate(swarm);
+      skep(swarm, "data move --yes db.1 --to m1");
+      awaitData(swarm, "db", "m1");
+      swarm.daemon("m2").kill9();
+
+      CompletableFuture<Ran> first = backLater(swarm, "m1");
+      await().atMost(SOON).until(() -> first.isDone() || swarm.slots("db").isEmpty());
+      swarm.daemon("m2").restart();
+      CompletableFuture<Ran> second = backLater(swarm, "m2");
+      assertThat(first.join().orThrow()).contains("cannot pause Skep's nodes");
+      second.join().orThrow();
+      awaitData(swarm, "db", "m1");
+    }
+  }
+
   /** Docker Swarm excludes the new host of db by a constraint, and that of kv by a taken port. */
   @Test
   void slotsThatDockerSwarmCannotPlaceStayStoppedUntilItCan() {
