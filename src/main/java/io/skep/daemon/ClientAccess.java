@@ -8,6 +8,7 @@ import io.skep.api.access.Identities;
 import io.skep.api.access.RecordingFilter;
 import io.skep.api.access.ServerCertificate;
 import io.skep.api.access.Sessions;
+import io.skep.api.data.VolumeSurveys;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.exec.TerminalRoutes;
@@ -85,6 +86,7 @@ final class ClientAccess {
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
     usage(gate, host).addTo(routes);
     new NodeInventories(gate).addTo(routes);
+    new VolumeSurveys(gate).addTo(routes);
     ImageQuestions.addTo(routes, gate);
     new RunOrders(gate, host::leases).addTo(routes);
   }

@@ -50,7 +50,7 @@ public record DataRoutes(Gate gate) {
 
   /** Adds the routes to the table. */
   public void addTo(Router.Builder routes) {
-    routes.post(VolumeSurveys.PATH, gate.leading(new VolumeSurveys(gate)::askAgents));
+
     routes.get("/skep/v1/data", gate.viewing(gate.ofView(this::list)));
     routes.post("/skep/v1/data/prune", gate.leading(new CopyPruning(gate)));
     routes.post(

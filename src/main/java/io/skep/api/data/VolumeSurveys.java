@@ -5,6 +5,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
 import io.skep.api.inventory.NodeInventories;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
@@ -26,14 +27,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Asks nodes what they have of recorded volumes. Any manager may; the leader has the sessions. */
-record VolumeSurveys(Gate gate) {
-  static final String PATH = InternalRequest.PREFIX + "volume-survey";
+public record VolumeSurveys(Gate gate) {
+  private static final String PATH = InternalRequest.PREFIX + "volume-survey";
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
   /** The names of the volumes, by the IDs of their nodes. */
   private record Query(Map<String, List<String>> volumes, boolean sizes) {}
 
   private record Answers(Map<String, VolumeSurvey> nodes) {}
+
+  /** Adds the route at which other managers ask the leader. */
+  public void addTo(Router.Builder routes) {
+    routes.post(PATH, gate.leading(this::askAgents));
+  }
 
   /** Returns the surveys of the nodes that answer. */
   CompletionStage<Map<NodeId, VolumeSurvey>> ask(
@@ -54,7 +60,7 @@ record VolumeSurveys(Gate gate) {
                     .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue)));
   }
 
-  CompletionStage<ApiResponse> askAgents(ApiRequest request) {
+  private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
     Query query = InternalRequest.read(request, Query.class);
     ActiveSwarm swarm = gate.manager();
     Map<String, VolumeSurvey> answers = new ConcurrentHashMap<>();
