@@ -8,6 +8,7 @@ import io.skep.audit.proof.ExportedEvent;
 import io.skep.audit.proof.ForgedException;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
+import io.skep.model.Feature;
 import io.skep.model.Release;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
@@ -80,7 +81,8 @@ final class ReleasesTest {
       assertThat(written(daemon))
           .contains("service-rolled-back/1")
           .isSubsetOf(release.lines("events.txt"));
-      assertThat(daemon.get("/skep/v1/hosts").at("/0/missing").asText()).contains("upgrade");
+      assertThat(daemon.get("/skep/v1/hosts").at("/0/missing").asText())
+          .matches(Feature.HOST_LOAD.isIn(format) ? "" : ".*upgrade.*");
       daemon.skep("upgrade", "finish").orThrow();
       assertThat(daemon.skep("log", "--commands", "--json").out())
           .containsPattern("\"principal\":\"user:.* POST /skep/v1/upgrade/finish");
