@@ -107,6 +107,8 @@ final class AssignedDependencies {
   static List<TaskId> outdated(SwarmView before, SwarmView after, LoggedEvent event) {
     Stream<VolumeRecord> records =
         switch (event.recorded().event()) {
+          case DataEvent.OfVolume it ->
+              new LocalData(before).find(it.target().host().id(), it.target().volume()).stream();
           case DataEvent data ->
               data.services().stream().flatMap(name -> new LocalData(before).of(name).stream());
           case ServiceEvent _ ->

@@ -131,7 +131,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> onNode(before, after, new NodeId(event.id()));
-      case DataEvent changed ->
+      case DataEvent.SlotsReturned changed ->
           changed.services().stream()
               .flatMap(name -> after.serviceNamed(name).stream())
               .collect(Collectors.toSet());

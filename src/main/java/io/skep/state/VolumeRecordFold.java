@@ -151,6 +151,7 @@ final class VolumeRecordFold {
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = isBack && task.isMadeByUpdate();
     if (!isRepair
+        && earlier.home(user).isPresent()
         && view.allows(Feature.VOLUME_RECORDS)
         && data().wants(user)
         && !earlier

@@ -16,7 +16,9 @@ public final class DataRules {
   public static AdmissionRule of(DataEvent event) {
     Map<String, String> locks =
         event instanceof DataEvent.OfVolume it
-            ? Map.of("a local volume", it.target().host().id() + "/" + it.target().volume())
+            ? Map.of(
+                "local volume " + it.target().host().id() + "/" + it.target().volume(),
+                event.toString())
             : Map.of();
     return new AdmissionRule(locks, view -> against(view, event));
   }
