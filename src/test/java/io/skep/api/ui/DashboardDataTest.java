@@ -193,6 +193,14 @@ final class DashboardDataTest {
     browser.click("#active");
     browser.click("#apply");
     awaitRunning(beta, "stuck");
+
+    // A service that waits already can still be moved.
+    browser.click("#drain");
+    browser.see("dialog", "Tasks of stuck would stay stopped");
+    browser.miss("#leave-data");
+    browser.click("#move-data");
+    browser.see("dialog", "stuck.1 cannot move");
+    browser.click("#cancel");
   }
 
   @Test

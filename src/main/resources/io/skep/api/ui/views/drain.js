@@ -12,6 +12,7 @@ import { ask, choose } from "../parts/dialog.js";
 import { attempt, propose } from "../parts/proposal.js";
 
 const POLICY_LABEL = "io.skep.data.move";
+const MOVE = { id: "move-data", text: "Move the data…", look: "primary" };
 const LEAVE = { id: "leave-data", text: "Drain without the data", look: "danger" };
 
 /** @type {(text: unknown, look?: string) => unknown} */
@@ -73,6 +74,9 @@ async function whyCannotWait({ leavesData, deployments }) {
   return denied.length ? `your roles lack update:service for ${denied.join(", ")}.` : "";
 }
 
+/** @type {(plan: Plan) => boolean} */
+const waitsForData = ({ tasks }) => tasks.some((task) => task.error?.includes("which has volume"));
+
 /** @param {DrainPlan} plan */
 function effects({ services, deployments }) {
   const waits = (/** @type {Plan} */ plan) => +plan.tasks.some((task) => task.error);
@@ -97,8 +101,17 @@ export async function drain(node, effect) {
   const plan = await drainPlan(node);
   const services = plan.leavesData;
   const drainAsShown = { ...about, send: () => checkAndDrain(node, services) };
-  if (!services.length) {
+  const waiting = plan.services.filter(waitsForData).map((each) => each.service.name);
+  if (!services.length && !waiting.length) {
     return propose(drainAsShown, [html`<p>${effect}</p>`, effects(plan)], "Drain");
+  }
+  if (!services.length) {
+    const wait = `Tasks of ${waiting.join(", ")} would stay stopped until ${node.name} is active again.`;
+    const buttons = [MOVE, { id: "wait-for-node", text: "Drain and wait" }];
+    const answer = await choose(about.title, [notice(wait, "degraded"), effects(plan)], buttons);
+    if (answer === MOVE.id) await proposeMove(node);
+    else if (answer) await attempt(drainAsShown);
+    return;
   }
   const cannotWait = await whyCannotWait(plan);
   const content = html`${notice(`Tasks of ${services.join(", ")} would start without their data.`)}
@@ -111,11 +124,11 @@ export async function drain(node, effect) {
     <p><b>Drain without the data</b> starts the tasks elsewhere, on empty or outdated volumes.</p>
     ${effects(plan)}`;
   const chosen = await choose(about.title, content, [
-    { id: "move-data", text: "Move the data…", look: "primary" },
+    MOVE,
     { id: "wait-for-node", text: "Drain and wait", disabled: !!cannotWait },
     LEAVE,
   ]);
-  if (chosen === "move-data") await proposeMove(node);
+  if (chosen === MOVE.id) await proposeMove(node);
   if (chosen === LEAVE.id) await attempt(drainAsShown);
   if (chosen === "wait-for-node") {
     await attempt({ ...about, send: () => labelAndDrain(node, services) });
