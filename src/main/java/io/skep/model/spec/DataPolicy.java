@@ -45,19 +45,24 @@ public sealed interface DataPolicy {
 
   /** Returns the policy that the labels of a spec give it; empty if a default applies. */
   static Optional<DataPolicy> declared(ServiceSpec spec) {
-    return labels(spec)
-        .filter(label -> label.getKey().equals(LABEL))
-        .findFirst()
-        .flatMap(label -> parse(label.getValue()))
+    return ofLabel(spec)
         .or(() -> Optional.<DataPolicy>of(new Never()).filter(_ -> !DataHosts.of(spec).isEmpty()));
   }
 
   /**
    * Whether an operator has chosen {@code never}, for the service or for the swarm. Such a slot
-   * also never has two tasks on its volume; one that only comes from a Compose file may.
+   * also never has two tasks on its volume; one that waits for another reason, as after a
+   * migration, may.
    */
   static boolean isChosenNever(ServiceSpec spec, DataPolicy ofSwarm) {
-    return declared(spec).orElse(ofSwarm) instanceof Never;
+    return ofLabel(spec).orElse(ofSwarm) instanceof Never;
+  }
+
+  private static Optional<DataPolicy> ofLabel(ServiceSpec spec) {
+    return labels(spec)
+        .filter(label -> label.getKey().equals(LABEL))
+        .findFirst()
+        .flatMap(label -> parse(label.getValue()));
   }
 
   /** Whether any program may write to the volumes of a service beside its tasks. */
