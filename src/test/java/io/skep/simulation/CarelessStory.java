@@ -10,10 +10,12 @@ import io.skep.entity.move.MoveCommand;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.model.Feature;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
 import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.Program;
@@ -130,7 +132,8 @@ public final class CarelessStory {
     swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
     disks = new HostDisks(swarm);
     ledger = new DataLedger(swarm, disks);
-    new Administrator(swarm).initialize(Release.CURRENT.format());
+    new Administrator(swarm)
+        .initialize((seed % 4 == 0 ? Release.FOURTH : Release.CURRENT).format());
   }
 
   /** Draws the steps of a seed. A story keeps to few services and hosts, so that steps meet. */
@@ -211,7 +214,23 @@ public final class CarelessStory {
       deploy(kind, it -> it);
     }
     swarm.run(Duration.ofSeconds(5));
+    finishUpgrade();
     swarm.weather().slowest = swarm.chance().any(5, 50, 500);
+  }
+
+  private void finishUpgrade() {
+    Set<TaskId> tasks = swarm.view().tasks().keySet();
+    if (!swarm.view().allows(Feature.VOLUME_RECORDS)) {
+      new Administrator(swarm).finishUpgrade();
+      swarm.run(Duration.ofSeconds(3));
+      Laws.hold(
+          "an upgrade gives each volume its ID, and replaces no task",
+          tasks.equals(swarm.view().tasks().keySet())
+              && new LocalData(swarm.view())
+                      .all().stream().filter(it -> !it.content().id().isEmpty()).count()
+                  == tasks.size(),
+          tasks);
+    }
   }
 
   private void take(Step step) {
