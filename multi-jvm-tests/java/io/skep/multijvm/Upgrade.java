@@ -116,7 +116,11 @@ public final class Upgrade {
     List.of(1, 2, WORKER).forEach(this::join);
     List.of("m1", "m2").forEach(this::promote);
     awaitWell();
-    swarm.docker(0).ok("service create -q --name web --mode global busybox sleep 10000".split(" "));
+    swarm
+        .docker(0)
+        .ok(
+            "service|create|-q|--name=web|--mode=global|--mount=src=state,dst=/d|busybox|sh|-c|touch /d/file; exec sleep 10000"
+                .split("[|]"));
     kept = containers();
     // 0.1.0 has no --version, and as leader it replaces the tasks of a daemon that restarts.
     boolean isFirst = Ran.of(SOON, List.of(previous.toString(), "--version")).exit() != 0;
@@ -154,6 +158,14 @@ public final class Upgrade {
       assertThat(daemon.docker().lines("config", "ls", "--format", "{{.Name}}"))
           .containsAll(acknowledged);
     }
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(swarm.daemon(0).skep("data", "volumes", "--no-sizes").out().lines())
+                    .as("the volumes have their records")
+                    .filteredOn(line -> line.matches("state +\\S+ +filled .*"))
+                    .hasSize(swarm.hosts().size()));
     requireSameContainers();
     // On a busy machine, a pause of the leader can end the sessions that the checks need.
     await().atMost(SOON).untilAsserted(() -> OUT.print(swarm.daemon(1).skep("doctor").orThrow()));
