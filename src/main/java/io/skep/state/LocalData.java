@@ -43,6 +43,13 @@ public record LocalData(SwarmView view) {
     return view.shared().localVolumes().of(service);
   }
 
+  /** Returns the records of the volumes of this name on all nodes. */
+  public List<VolumeRecord> named(String name) {
+    return view.shared().localVolumes().named(name).values().stream()
+        .sorted(Comparator.comparing(record -> record.host().id()))
+        .toList();
+  }
+
   /** Returns the record of a volume on a node, also if an earlier node of that host has used it. */
   public Optional<VolumeRecord> find(NodeId node, String name) {
     PMap<NodeId, VolumeRecord> named = view.shared().localVolumes().named(name);
@@ -202,6 +209,18 @@ public record LocalData(SwarmView view) {
       case LEFT -> record.state().needsProtection() && wants(user) && !isCurrent(record, user);
       case STARTED_EMPTY, REVERTED -> wants(user);
     };
+  }
+
+  /**
+   * Whether a slot has such a loss in any volume. Each of its old copies may then be the one to
+   * return to.
+   */
+  public boolean hasOpenLoss(SlotUse slot) {
+    return of(slot.service()).stream()
+        .anyMatch(
+            record ->
+                record.users().stream()
+                    .anyMatch(user -> user.sameAs(slot) && hasOpenLoss(record, user)));
   }
 
   /** Returns the current copy of the user of an old copy; empty if its slot has none. */

@@ -40,7 +40,7 @@ final class OldCopiesTest {
       awaitText(first, "has started without its data", "why", "db");
       Files.writeString(table("second", "rows"), "later orders");
       assertThat(first.skep("health", "--services").exit()).isEqualTo(1);
-      assertThat(first.skep("data", "prune", "--yes").orThrow()).contains("has left it unasked");
+      assertThat(first.skep("data", "prune", "--yes").orThrow()).contains("has lost data unasked");
       assertThat(first.skep("data", "return", "--yes", "db").err())
           .contains("not ready and active");
 

@@ -49,8 +49,10 @@ final class MoveSummary {
                   ? "has left nothing of %s on %s".formatted(volumes, from)
                   : "keeps the old copy on %s as %s".formatted(from, names(it.names()));
           case MoveEvent.DrainBegun _ -> "is done, and " + from + " drains";
-          case MoveEvent.CopyDiscarded _ ->
-              "has deleted its copy of %s on %s".formatted(volumes, to);
+          case MoveEvent.CopyDiscarded it ->
+              it.kept().isEmpty()
+                  ? "has deleted its copy of %s on %s".formatted(volumes, to)
+                  : "keeps its copy on %s as %s".formatted(to, names(it.kept()));
           case MoveEvent.MoveForgotten _ -> "has ended, as the swarm was restored";
           case MoveEvent.MoveAbandoned it ->
               "is given up: "

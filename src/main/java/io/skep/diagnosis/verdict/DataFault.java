@@ -115,7 +115,8 @@ public record DataFault(
               .formatted(record.host().hostname()));
     }
     Optional<Instant> end =
-        RecordUpdates.givenUpAt(data, record, Instant.MIN).filter(_ -> !record.state().isDeleted());
+        RecordUpdates.givenUpAt(data, record, Instant.MIN)
+            .filter(_ -> !record.state().isDeleted() || goBack(data, user).findAny().isPresent());
     end.ifPresent(_ -> next.add(stopCountdown(user.service())));
     return new DataFault(
         MISSING,

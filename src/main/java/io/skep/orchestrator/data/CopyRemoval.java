@@ -48,12 +48,12 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
       // A removed service may be deployed again, and must then still be able to return.
-      if (data.hasOpenLoss(copy, user)
+      if (data.hasOpenLoss(user)
           || (user.loss() == SlotUse.Loss.LEFT
               && copy.state() == CopyState.FILLED
               && data.service(user.service()).isEmpty())) {
         return Optional.of(
-            "%s has left it unasked; return to it, or accept the loss first"
+            "%s has lost data unasked; return it to a copy, or accept the loss first"
                 .formatted(user.slotName()));
       }
       if (!isOutOfReach() && (current == null || !isShown(current, surveys))) {
