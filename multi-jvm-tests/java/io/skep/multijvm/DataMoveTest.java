@@ -164,6 +164,25 @@ final class DataMoveTest {
     hasMovedWhole(container);
   }
 
+  /** A backup script on the old host, or on a manager, made an empty archive and exited with 0. */
+  @Test
+  void aScriptGetsNoEmptyVolumeInPlaceOfOneThatIsElsewhere() {
+    swarm.daemon(0).skep(LONG, "data", "move", "--yes", "db").orThrow();
+    assertThat(swarm.docker(0).run("run --rm -v data:/d:ro busybox ls /d".split(" ")).err())
+        .contains("volume data of db is on carry" + to);
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        swarm
+                            .docker(from)
+                            .run("run --rm -v data:/d busybox ls /d".split(" "))
+                            .err())
+                    .contains("volume data has moved to carry" + to));
+    assertThat(swarm.docker(to).ok("run --rm -v data:/d:ro busybox ls /d".split(" ")))
+        .contains("rows");
+  }
+
   @Test
   void theTaskRunsOnIfTheNewHostLosesItsPower() {
     String container = running(from);

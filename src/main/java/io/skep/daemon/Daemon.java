@@ -291,7 +291,7 @@ public final class Daemon implements AutoCloseable {
         Release.CURRENT.version(),
         Clock.systemUTC());
     NetworkRoutes.add(routes, engineProxy, host);
-    SocketGate volumes = new SocketGate(engineProxy, host::data);
+    SocketGate volumes = new SocketGate(engineProxy, host::data, host);
     new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes, volumes::removing);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     routes.get("/containers/{id}/json", sockets.showing(ids.inspection()));

@@ -145,10 +145,11 @@ final class VolumeWatch implements ViewListener {
       checks.keySet().removeIf(node -> !RecordUpdates.canBeAsked(view, node));
       // A node whose last record has gone is told so once.
       List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
-      Map<NodeId, Set<String>> awaited = new LocalData(view).awaited();
+      Map<NodeId, List<ExpectedVolume>> unrecorded =
+          new ExpectedVolumes(new LocalData(view)).unrecorded();
       records.forEach(
           (node, its) ->
-              visit(view, node, its, awaited.getOrDefault(node, Set.of()), due.contains(node)));
+              visit(view, node, its, unrecorded.getOrDefault(node, List.of()), due.contains(node)));
       try {
         TimeUnit.NANOSECONDS.sleep(MIN_PAUSE.toNanos());
       } catch (InterruptedException e) {
@@ -164,7 +165,7 @@ final class VolumeWatch implements ViewListener {
       SwarmView view,
       NodeId node,
       List<VolumeRecord> records,
-      Set<String> awaited,
+      List<ExpectedVolume> unrecorded,
       boolean isChanged) {
     Check last = checks.get(node);
     if (last != null && last.thread().isAlive()) {
@@ -182,7 +183,7 @@ final class VolumeWatch implements ViewListener {
         || System.nanoTime() - last.startedAt()
             >= (isQuick ? TICK : INTERVAL).minus(MIN_PAUSE).toNanos()) {
       List<ExpectedVolume> expected =
-          new ExpectedVolumes(new LocalData(view)).on(node, records, awaited);
+          new ExpectedVolumes(new LocalData(view)).on(node, records, unrecorded);
       Thread asking = threads().start(() -> check(node, records, expected, view.index()));
       int quickLeft = last == null || isChanged ? QUICK_CHECKS : Math.max(0, last.quickLeft() - 1);
       if (expected.isEmpty()) {

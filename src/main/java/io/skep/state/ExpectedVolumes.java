@@ -13,11 +13,12 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePSet;
@@ -44,10 +45,12 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   /**
-   * Returns what a node is told of its records, and of the volumes without one that a prune must
-   * spare: those that moves claim, and those that no task has used yet.
+   * Returns what a node is told of its records, and of the volumes that moves claim.
+   *
+   * @param unrecorded the node's part of {@link #unrecorded}
    */
-  public List<ExpectedVolume> on(NodeId node, List<VolumeRecord> records, Set<String> awaited) {
+  public List<ExpectedVolume> on(
+      NodeId node, List<VolumeRecord> records, List<ExpectedVolume> unrecorded) {
     Map<String, ExpectedVolume> all = new TreeMap<>();
     records.forEach(record -> all.put(record.name(), of(record, node)));
     data.view().shared().moves().underWay().values().stream()
@@ -55,20 +58,10 @@ public record ExpectedVolumes(LocalData data) {
         .flatMap(part -> part.volumes().stream())
         .filter(name -> isClaimed(node, name))
         .forEach(name -> all.putIfAbsent(name, of(VolumeRecord.of(name, data.host(node)), node)));
-    awaited.forEach(
-        name ->
+    unrecorded.forEach(
+        volume ->
             all.merge(
-                name,
-                new ExpectedVolume(
-                    name,
-                    "",
-                    CopyState.EMPTY,
-                    List.of(),
-                    true,
-                    false,
-                    false,
-                    ExpectedVolume.Sharing.OPEN),
-                (known, _) -> known.sparing()));
+                volume.name(), volume, (known, more) -> more.spared() ? known.sparing() : known));
     return all.values().stream()
         .sorted(Comparator.comparing(each -> !each.spared()))
         .limit(ExpectedVolume.MAX_PER_NODE)
@@ -92,13 +85,77 @@ public record ExpectedVolumes(LocalData data) {
         sharing(specs(data.currentUsers(record))));
   }
 
+  /**
+   * Returns what a node's socket expects of a volume whose current copy is on another node, so that
+   * a script does not take an empty namesake for it; empty if no service needs that copy.
+   */
+  public Optional<ExpectedVolume> elsewhere(VolumeRecord record) {
+    List<ExpectedVolume.Service> services =
+        specs(data.needing(record).stream().filter(user -> user.slot() != SlotUse.GLOBAL).toList())
+            .stream()
+            .flatMap(ExpectedVolumes::service)
+            .toList();
+    return Optional.of(
+            new ExpectedVolume(
+                record.name(),
+                "",
+                CopyState.FILLED,
+                services,
+                false,
+                false,
+                false,
+                ExpectedVolume.Sharing.OPEN))
+        .filter(_ -> !services.isEmpty() && record.state() == CopyState.FILLED);
+  }
+
+  /**
+   * Returns the volumes without a record that each node is told of, as a prune or a script may meet
+   * them.
+   */
+  public Map<NodeId, List<ExpectedVolume>> unrecorded() {
+    Map<NodeId, List<ExpectedVolume>> all = new HashMap<>();
+    data.awaited()
+        .forEach(
+            (node, names) ->
+                names.forEach(
+                    name ->
+                        all.computeIfAbsent(node, _ -> new ArrayList<>())
+                            .add(
+                                new ExpectedVolume(
+                                    name,
+                                    "",
+                                    CopyState.EMPTY,
+                                    List.of(),
+                                    true,
+                                    false,
+                                    false,
+                                    ExpectedVolume.Sharing.OPEN))));
+    data.view().shared().homes().services().values().stream()
+        .flatMap(slots -> slots.values().stream())
+        .flatMap(slot -> slot.homes().stream())
+        .filter(home -> !home.movedFrom().isEmpty())
+        .forEach(
+            home ->
+                data.find(data.node(home), home.volume())
+                    .flatMap(this::elsewhere)
+                    .ifPresent(
+                        volume ->
+                            home.movedFrom()
+                                .forEach(
+                                    left ->
+                                        all.computeIfAbsent(
+                                                new NodeId(left), _ -> new ArrayList<>())
+                                            .add(volume))));
+    return all;
+  }
+
   private boolean isClaimed(NodeId node, String volume) {
     return data.view().shared().moves().claiming(node, volume).isPresent();
   }
 
   /**
-   * A prune spares a current copy that the service or its rollback mounts. It spares an old copy
-   * that the service has left unasked, or whose current copy cannot be seen.
+   * A prune spares a current copy that the service or its rollback mounts. It spares an old copy of
+   * a slot that has lost data unasked, or whose current copy cannot be seen.
    */
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
@@ -108,7 +165,7 @@ public record ExpectedVolumes(LocalData data) {
     if (data.isCurrent(record, user)) {
       return data.wants(user) || LocalData.mounts(service.previousSpec(), user);
     }
-    return data.hasOpenLoss(record, user)
+    return data.hasOpenLoss(user)
         || (data.wants(user)
             && data.currentCopy(record, user)
                 .filter(current -> !current.state().isLost())

@@ -96,7 +96,7 @@ final class HostDisks implements MoveDisks {
                             check(
                                 disk,
                                 new ExpectedVolumes(new LocalData(view))
-                                    .on(node, records, Set.of())))
+                                    .on(node, records, List.of())))
                     .filter(_ -> !swarm.chance().in(swarm.weather().loss))
                     .ifPresent(
                         findings ->

@@ -101,7 +101,11 @@ public final class VolumeGate {
     for (ExpectedVolume volume : needed) {
       Optional<Lost> lost =
           lost(volume, disk.look(volume.name()), users.getOrDefault(volume.name(), List.of()));
-      if (lost.isPresent() && isHeld(request, volume)) {
+      // Nobody restores data on the host that a move has taken them from.
+      boolean hasLeft =
+          lost.filter(it -> it.state() == CopyState.MOVED && !it.recorded()).isPresent()
+              && !request.container().shares();
+      if (hasLeft || (lost.isPresent() && isHeld(request, volume))) {
         return lost;
       }
     }

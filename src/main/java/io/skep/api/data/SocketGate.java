@@ -6,6 +6,7 @@ import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerConfigs;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -16,9 +17,12 @@ import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.RelayedRequests;
 import io.skep.model.UrlText;
 import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.data.VolumeWriter;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.state.ExpectedVolumes;
+import io.skep.state.LocalData;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,8 @@ import java.util.stream.Collectors;
  * Leads the requests at this host's socket through the gates of its recorded volumes: those that
  * create or start a container, and those that remove volumes.
  */
-public record SocketGate(EngineProxy engineProxy, Supplier<NodeData> node) {
+public record SocketGate(
+    EngineProxy engineProxy, Supplier<NodeData> node, SwarmLifecycle lifecycle) {
   private static final Executor THREADS = Thread.ofVirtual().name("volume-gate")::start;
   private static final Pattern VOLUME_DIRECTORY = Pattern.compile(".*/volumes/([^/]+)/_data(/.*)?");
 
@@ -113,8 +118,13 @@ public record SocketGate(EngineProxy engineProxy, Supplier<NodeData> node) {
           ? creation.handle(request)
           : blocking(
                   data -> {
-                    VolumeGate.Request asked =
-                        new VolumeGate.Request(container, mounts, data.expected());
+                    List<ExpectedVolume> expected = data.expected();
+                    for (String name : mounts.keySet()) {
+                      if (expected.stream().noneMatch(it -> it.name().equals(name))) {
+                        requireNotElsewhere(data, container, name, mounts);
+                      }
+                    }
+                    VolumeGate.Request asked = new VolumeGate.Request(container, mounts, expected);
                     Optional<? extends VolumeGate.Obstacle> obstacle =
                         data.gate().beforeCreate(asked);
                     return obstacle.isPresent()
@@ -125,6 +135,33 @@ public record SocketGate(EngineProxy engineProxy, Supplier<NodeData> node) {
                   })
               .thenCompose(obstacle -> passed(obstacle, creation, request));
     };
+  }
+
+  /**
+   * Refuses a container that would get an empty volume in place of a service's on another node.
+   * Only a manager knows of those; a worker is told of the volumes that have moved away from it.
+   */
+  private void requireNotElsewhere(
+      NodeData host, VolumeWriter container, String name, Map<String, Boolean> mounts)
+      throws IOException {
+    LocalData data =
+        lifecycle.manager().map(swarm -> new LocalData(swarm.view().current())).orElse(null);
+    if (data == null || lifecycle.node().flatMap(id -> data.find(id, name)).isPresent()) {
+      return;
+    }
+    for (VolumeRecord record : data.named(name)) {
+      ExpectedVolume volume = new ExpectedVolumes(data).elsewhere(record).orElse(null);
+      if (volume != null) {
+        if (host.gate()
+            .beforeCreate(new VolumeGate.Request(container, mounts, List.of(volume)))
+            .isPresent()) {
+          throw refusal(
+              "volume %s of %s is on %s, and this container would get an empty one"
+                  .formatted(name, volume.services().getFirst().name(), record.host().hostname()));
+        }
+        return;
+      }
+    }
   }
 
   /** Wraps the handler of a request that starts the container in its path. */
@@ -197,7 +234,11 @@ public record SocketGate(EngineProxy engineProxy, Supplier<NodeData> node) {
               "container %s already runs this program on volume %s, and a second one can ruin its files"
                   .formatted(other.container(), volume);
         };
-    throw new ApiException(
+    throw refusal(why);
+  }
+
+  private static ApiException refusal(String why) {
+    return new ApiException(
         409,
         "%s. If this is meant, give the container the label %s=true"
             .formatted(why, DataPolicy.SHARE_LABEL));

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "policy",
     description =
-        "Show or set how long the tasks of services without the label io.skep.data.move wait for their data.")
+        "Show or set how long tasks wait for their data if their service has no policy of its own.")
 final class PolicyCommand implements Runnable {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();

@@ -11,6 +11,7 @@ import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeFinding;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.DataPolicy;
+import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -44,7 +45,10 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
           .parts()
           .forEach(part -> all.putIfAbsent(part.to().id(), new ArrayList<>()));
     }
-    data.awaited().keySet().forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
+    new ExpectedVolumes(data)
+        .unrecorded()
+        .keySet()
+        .forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
     all.keySet().removeIf(id -> !canBeAsked(view, id));
     return all;
   }
@@ -151,7 +155,8 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
   /**
    * Returns when the policy of its services lets the tasks that wait for a lost volume start with
    * an empty one; empty if it never does. A missing disk may come back, so they wait for it as for
-   * a node that is down. A deleted volume does not, like a node that was removed.
+   * a node that is down. They wait for a deleted volume only if there is an older copy to return
+   * to.
    */
   public static Optional<Instant> givenUpAt(
       LocalData data, VolumeRecord record, Instant leadsSince) {
@@ -164,7 +169,10 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
       if (!(data.policy(user) instanceof DataPolicy.After(Duration wait))) {
         return Optional.empty();
       }
-      longest = record.state().isDeleted() || wait.compareTo(longest) < 0 ? longest : wait;
+      boolean isHopeless =
+          record.state().isDeleted()
+              && DataRepairs.olderCopies(data, user.service(), user.slot()).isEmpty();
+      longest = isHopeless || wait.compareTo(longest) < 0 ? longest : wait;
     }
     Duration wait = longest;
     return users.stream()
