@@ -20,6 +20,7 @@ import io.skep.model.spec.swarm.TaskDefaults;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import io.skep.state.Endpoints;
+import io.skep.state.LocalData;
 import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -89,7 +90,7 @@ final class Assignment {
             id,
             task.serviceId(),
             task.serviceName(),
-            task.serviceLabels(),
+            new LocalData(view).withAdopted(task),
             task.slot(),
             node,
             networks.local(withDefaults(task.spec(), view.cluster())),

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -236,6 +237,33 @@ public record LocalData(SwarmView view) {
   }
 
   /**
+   * Returns the labels of a task's service, with the anonymous volumes that an earlier service of
+   * its name and stack has adopted. The files that are deployed again do not name those.
+   */
+  public Map<String, String> withAdopted(Task task) {
+    Map<String, String> labels = new TreeMap<>(task.serviceLabels());
+    List<AnonymousVolumes.Adopted> adopted =
+        !AnonymousVolumes.KEEP.equals(labels.get(AnonymousVolumes.LABEL))
+            ? List.of()
+            : of(task.serviceName()).stream()
+                .filter(
+                    record ->
+                        Objects.equals(
+                            record.owner().get(StackSpec.NAMESPACE),
+                            labels.get(StackSpec.NAMESPACE)))
+                .flatMap(
+                    record ->
+                        AnonymousVolumes.adopted(record.owner()).stream()
+                            .filter(it -> it.volume().equals(record.name())))
+                .toList();
+    if (adopted.isEmpty()) {
+      return task.serviceLabels();
+    }
+    labels.put(AnonymousVolumes.LABEL, AnonymousVolumes.value(adopted));
+    return labels;
+  }
+
+  /**
    * Returns the anonymous volumes that are kept under the name of a spec's service and stack, each
    * with the labels of its owner. One that is known only from a home has a part of its name, and no
    * labels.
@@ -251,7 +279,6 @@ public record LocalData(SwarmView view) {
             .toList();
     Map<String, Map<String, String>> all = new TreeMap<>();
     kept.stream()
-        .filter(record -> record.name().startsWith(service + "."))
         .filter(
             record ->
                 Optional.ofNullable(record.owner().get(StackSpec.NAMESPACE))

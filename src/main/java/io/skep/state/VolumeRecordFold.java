@@ -147,7 +147,7 @@ final class VolumeRecordFold {
     if (next.state() == CopyState.GIVEN_UP) {
       next = next.with(next.content().with("", CopyState.UNKNOWN, "")); // The task may write now.
     }
-    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(task.serviceLabels()));
+    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.withAdopted(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = isBack && task.isMadeByUpdate();
     if (!isRepair

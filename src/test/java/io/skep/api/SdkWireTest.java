@@ -55,7 +55,7 @@ final class SdkWireTest {
                   local,
                   list -> list,
                   create -> create,
-                  () -> CompletableFuture.completedStage(Set.of()));
+                  _ -> CompletableFuture.completedStage(Set.of()));
               SwarmApi.addTo(routes, local, world, Duration.ofHours(24));
             });
     client = facade.client();

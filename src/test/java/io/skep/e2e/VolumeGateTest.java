@@ -190,6 +190,15 @@ final class VolumeGateTest {
     docker("service scale -d adopter=1");
     awaitText(() -> rows("adopter"), "row\nrow");
     assertThat(skep("log --service adopter").out()).doesNotContain("was replaced", "was removed");
+
+    // The files of the next deployment do not name the volume.
+    for (String rows : List.of("row\nrow\nrow", "row\nrow\nrow\nrow")) {
+      docker("service rm adopter");
+      awaitNoContainers();
+      assertThat(docker("volume prune --force")).doesNotContain(volume);
+      createWith("adopter", "--mount type=volume,dst=/d --label io.skep.volumes.anonymous=keep");
+      assertThat(rows("adopter").strip()).isEqualTo(rows);
+    }
   }
 
   private void create(String service, String options) {

@@ -20,10 +20,10 @@ record AdoptedVolumes(HostVolumes host) {
   private static final String KIND = "kept";
   private static final String TOKEN = "adopted";
 
-  /** Returns the volumes that services need, and whose names the engine has made up. */
+  /** Returns the recorded volumes whose names the engine has made up. */
   static List<String> among(List<ExpectedVolume> expected) {
     return expected.stream()
-        .filter(it -> it.spared() && !it.claimed())
+        .filter(it -> !it.claimed())
         .map(ExpectedVolume::name)
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .toList();

@@ -63,12 +63,17 @@ public record SocketGate(
         THREADS);
   }
 
-  /** Returns the names of the volumes that a prune must pass over. */
-  public CompletionStage<Set<String>> spared() {
+  /**
+   * Returns the names of the volumes that a prune must pass over. A volume that a slot keeps is a
+   * named one, even after its service is removed.
+   *
+   * @param alsoNamed whether the prune takes named volumes too
+   */
+  public CompletionStage<Set<String>> spared(boolean alsoNamed) {
     return blocking(
         data ->
             data.expected().stream()
-                .filter(ExpectedVolume::spared)
+                .filter(volume -> volume.spared() || !alsoNamed)
                 .map(ExpectedVolume::name)
                 .collect(Collectors.toSet()));
   }

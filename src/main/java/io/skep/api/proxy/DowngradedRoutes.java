@@ -4,7 +4,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,14 +27,14 @@ public final class DowngradedRoutes {
    *
    * @param listing wraps the handler that lists containers
    * @param creating wraps the handler that creates containers
-   * @param spared gives the volumes that a prune must pass over
+   * @param spared gives the volumes that a prune must pass over, by whether it takes named ones
    */
   public static void add(
       Router.Builder routes,
       EngineProxy engineProxy,
       UnaryOperator<Handler> listing,
       UnaryOperator<Handler> creating,
-      Supplier<CompletionStage<Set<String>>> spared) {
+      Function<Boolean, CompletionStage<Set<String>>> spared) {
     routes
         .get("/containers/json", listing.apply(new ContainerList(engineProxy)))
         .get("/system/df", new DiskUsage(engineProxy))

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -38,17 +38,21 @@ final class VolumePruning implements Handler {
 
   private final EngineProxy engineProxy;
 
-  private final Supplier<CompletionStage<Set<String>>> spared;
+  private final Function<Boolean, CompletionStage<Set<String>>> spared;
 
-  VolumePruning(EngineProxy engineProxy, Supplier<CompletionStage<Set<String>>> spared) {
+  VolumePruning(EngineProxy engineProxy, Function<Boolean, CompletionStage<Set<String>>> spared) {
     this.engineProxy = engineProxy;
     this.spared = spared;
   }
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
+    List<String> all = request.filters(400).get("all");
+    boolean named =
+        engineProxy.meantBy(request).compareTo(NAMED_ARE_SPARED) < 0
+            || (all != null && TRUE.containsAll(all));
     return spared
-        .get()
+        .apply(named)
         .thenCompose(
             needed ->
                 engineProxy
@@ -56,7 +60,7 @@ final class VolumePruning implements Handler {
                     .thenCompose(
                         lacks ->
                             lacks || !needed.isEmpty()
-                                ? prune(request, lacks, needed)
+                                ? prune(request, lacks, named, needed)
                                 : passed(request, request.rawQuery())));
   }
 
@@ -66,12 +70,9 @@ final class VolumePruning implements Handler {
   }
 
   private CompletionStage<ApiResponse> prune(
-      ApiRequest request, boolean engineLacksAll, Set<String> needed) {
+      ApiRequest request, boolean engineLacksAll, boolean named, Set<String> needed) {
     Map<String, List<String>> filters = new HashMap<>(request.filters(400));
-    List<String> all = filters.remove("all");
-    boolean named =
-        engineProxy.meantBy(request).compareTo(NAMED_ARE_SPARED) < 0
-            || (all != null && TRUE.containsAll(all));
+    filters.remove("all");
     if ((named && needed.isEmpty()) || !Set.of("label", "label!").containsAll(filters.keySet())) {
       return passed(
           request,
@@ -87,7 +88,7 @@ final class VolumePruning implements Handler {
         .thenCombine(
             read(request, "/system/df"),
             (volumes, usage) -> unused(volumes.path("Volumes"), named, unwanted, sizes(usage)))
-        .thenCompose(sizes -> removeAll(request, sizes));
+        .thenCompose(sizes -> removeAll(request, named, sizes));
   }
 
   private static String filterQuery(Map<String, List<String>> filters) {
@@ -148,14 +149,15 @@ final class VolumePruning implements Handler {
   /**
    * Removes the volumes. The engine refuses those that came into use meanwhile; they are skipped.
    */
-  private CompletionStage<ApiResponse> removeAll(ApiRequest request, Map<String, Long> volumes) {
+  private CompletionStage<ApiResponse> removeAll(
+      ApiRequest request, boolean named, Map<String, Long> volumes) {
     ObjectNode report = JsonNodeFactory.instance.objectNode();
     ArrayNode deleted = report.putArray("VolumesDeleted");
     report.put("SpaceReclaimed", 0L);
     CompletionStage<ObjectNode> done = CompletableFuture.completedStage(report);
     for (Map.Entry<String, Long> volume : volumes.entrySet()) {
       done =
-          done.thenCompose(_ -> remove(request, volume.getKey()))
+          done.thenCompose(_ -> remove(request, named, volume.getKey()))
               .thenApply(
                   removed -> {
                     if (removed) {
@@ -170,9 +172,9 @@ final class VolumePruning implements Handler {
   }
 
   /** Asks for the spared volumes anew, as a deployment or a move may have begun since the list. */
-  private CompletionStage<Boolean> remove(ApiRequest request, String name) {
+  private CompletionStage<Boolean> remove(ApiRequest request, boolean named, String name) {
     return spared
-        .get()
+        .apply(named)
         .thenCompose(
             needed ->
                 needed.contains(name)

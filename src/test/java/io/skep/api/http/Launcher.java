@@ -34,7 +34,7 @@ final class Launcher {
         engineProxy,
         list -> list,
         create -> create,
-        () -> CompletableFuture.completedStage(Set.of()));
+        _ -> CompletableFuture.completedStage(Set.of()));
     ApiServer server =
         ApiServer.start(system, addresses, routes.build(), engineProxy, RequestFilter.NONE);
     System.out.println("ready " + server.addresses());

@@ -55,7 +55,7 @@ final class DowngradedRoutesTest {
                     proxy,
                     list -> list,
                     create -> create,
-                    () -> CompletableFuture.completedStage(Set.of())));
+                    _ -> CompletableFuture.completedStage(Set.of())));
     client = facade.client();
   }
 

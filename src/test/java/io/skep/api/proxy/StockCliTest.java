@@ -68,7 +68,7 @@ final class StockCliTest {
         engineProxy,
         list -> list,
         create -> create,
-        () -> CompletableFuture.completedStage(Set.of()));
+        _ -> CompletableFuture.completedStage(Set.of()));
   }
 
   private static Ran run(String side, String dockerHost, String script) {
