@@ -155,7 +155,7 @@ public record ExpectedVolumes(LocalData data) {
 
   /**
    * A prune spares a current copy that the service or its rollback mounts. It spares an old copy of
-   * a slot that has lost data unasked, or whose current copy cannot be seen.
+   * a slot that has lost data, or whose current copy cannot be seen.
    */
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
@@ -165,7 +165,8 @@ public record ExpectedVolumes(LocalData data) {
     if (data.isCurrent(record, user)) {
       return data.wants(user) || LocalData.mounts(service.previousSpec(), user);
     }
-    return data.hasOpenLoss(user)
+    return user.loss() == SlotUse.Loss.ACCEPTED
+        || data.hasOpenLoss(user)
         || (data.wants(user)
             && data.currentCopy(record, user)
                 .filter(current -> !current.state().isLost())

@@ -206,7 +206,7 @@ public record LocalData(SwarmView view) {
   /** Whether a user has lost data of this volume, and nobody has mended or accepted that. */
   public boolean hasOpenLoss(VolumeRecord record, SlotUse user) {
     return switch (user.loss()) {
-      case NONE -> false;
+      case NONE, ACCEPTED -> false;
       case LEFT -> record.state().needsProtection() && wants(user) && !isCurrent(record, user);
       case STARTED_EMPTY, REVERTED -> wants(user);
     };

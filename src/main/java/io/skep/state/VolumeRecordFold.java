@@ -139,7 +139,12 @@ final class VolumeRecordFold {
             .findFirst()
             .orElse(Loss.NONE);
     boolean isBack = had == Loss.LEFT && data().isCurrent(record, user);
-    VolumeRecord next = record.with(user.with(isBack ? Loss.NONE : had));
+    VolumeRecord next =
+        record.with(
+            user.with(
+                isBack || (had == Loss.ACCEPTED && data().isCurrent(record, user))
+                    ? Loss.NONE
+                    : had));
     if (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty()) {
       // The gate expected nothing here, so what was known of an old copy may be outdated.
       next = next.with(record.content().with("", CopyState.UNKNOWN, ""));
@@ -150,8 +155,7 @@ final class VolumeRecordFold {
     put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.withAdopted(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = isBack && task.isMadeByUpdate();
-    if (!isRepair
-        && earlier.home(user).isPresent()
+    if (earlier.home(user).isPresent()
         && view.allows(Feature.VOLUME_RECORDS)
         && data().wants(user)
         && !earlier
@@ -160,7 +164,10 @@ final class VolumeRecordFold {
             .equals(data().home(user).map(SlotData.Home::node))) {
       for (VolumeRecord old : data().of(user.service())) {
         if (earlier.isCurrent(old, user) && !data().isCurrent(old, user)) {
-          put(old.mapUsers(each -> each.sameAs(user) ? each.with(Loss.LEFT) : each));
+          put(
+              old.mapUsers(
+                  each ->
+                      each.sameAs(user) ? each.with(isRepair ? Loss.ACCEPTED : Loss.LEFT) : each));
         }
       }
     }
@@ -264,15 +271,16 @@ final class VolumeRecordFold {
       }
       case DataEvent.VolumeLost lost ->
           put(record.with(was.with(was.id(), lost.state(), lost.movedTo())));
-      case DataEvent.VolumeGivenUp(var _, boolean asked) ->
-          put(
-              record
-                  .with(was.with("", CopyState.GIVEN_UP, ""))
-                  .mapUsers(
-                      user ->
-                          data().isCurrent(record, user)
-                              ? user.with(asked ? Loss.NONE : Loss.STARTED_EMPTY)
-                              : user));
+      case DataEvent.VolumeGivenUp(var _, boolean asked) -> {
+        put(
+            record
+                .with(was.with("", CopyState.GIVEN_UP, ""))
+                .mapUsers(
+                    user -> data().isCurrent(record, user) ? user.with(Loss.STARTED_EMPTY) : user));
+        if (asked) {
+          data().currentUsers(record).forEach(user -> accept(user.service(), user::sameAs));
+        }
+      }
       case DataEvent.SecondWritersSeen seen ->
           put(
               record.with(
@@ -322,7 +330,7 @@ final class VolumeRecordFold {
           record.mapUsers(
               user ->
                   user.service().equals(service) && which.test(user)
-                      ? user.with(Loss.NONE)
+                      ? user.with(data().isCurrent(record, user) ? Loss.NONE : Loss.ACCEPTED)
                       : user));
     }
   }

@@ -76,7 +76,10 @@ final class OldCopiesTest {
       Files.move(aside, table("first", "rows"));
       awaitText(first, "Deletes volume rows on", "data", "prune", "--dry-run");
       assertThat(first.skep("data", "prune", "--yes").orThrow())
-          .contains("Deleted volume rows on", "Deleted volume rows.replaced-");
+          .contains(
+              "Deleted volume rows on",
+              "Deleted volume rows.replaced-",
+              "WARNING: it has data that the current copy lacks");
       assertThat(second.engine().volumes().find("rows")).isEmpty();
       assertThat(table("first", "rows")).hasContent("orders");
 

@@ -45,8 +45,8 @@ final class CarelessOperatorLawsTest {
               Mutation.of(
                   "a slot leaves its data unnoticed",
                   "state/VolumeRecordFold",
-                  "each.with(Loss.LEFT)",
-                  "each.with(Loss.NONE)")));
+                  "Loss.ACCEPTED : Loss.LEFT",
+                  "Loss.ACCEPTED : Loss.NONE")));
 
   @Test
   void allLawsHold() {

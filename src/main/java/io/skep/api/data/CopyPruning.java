@@ -76,6 +76,9 @@ record CopyPruning(Gate gate) implements Handler {
               CopyRemoval removal = new CopyRemoval(data, copy);
               ObjectNode json =
                   new DataJson(data, request.isDryRun() ? surveys : Map.of()).copy(copy);
+              json.put(
+                  "unique",
+                  copy.users().stream().anyMatch(user -> user.loss() != SlotUse.Loss.NONE));
               copy.users().stream()
                   .map(SlotUse::slotName)
                   .distinct()

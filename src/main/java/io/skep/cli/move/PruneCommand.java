@@ -83,6 +83,12 @@ final class PruneCommand implements Runnable {
         copy.path("slots").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
     String what = " volume " + VolumeList.copy(copy) + ", an old copy of " + slots;
     return PlainText.line(
-        isKept(copy) ? "Keeps" + what + ": " + copy.path("kept").asText() : verb + what);
+        isKept(copy)
+            ? "Keeps" + what + ": " + copy.path("kept").asText()
+            : verb
+                + what
+                + (copy.path("unique").asBoolean() && !isOutOfReach(copy)
+                    ? ". WARNING: it has data that the current copy lacks"
+                    : ""));
   }
 }

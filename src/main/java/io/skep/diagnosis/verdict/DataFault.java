@@ -75,7 +75,7 @@ public record DataFault(
     }
     String reason =
         switch (user.loss()) {
-          case LEFT, NONE ->
+          case LEFT, NONE, ACCEPTED ->
               "%s has started without its data: %s %s"
                   .formatted(
                       user.slotName(),

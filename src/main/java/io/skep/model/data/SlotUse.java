@@ -12,7 +12,7 @@ import io.skep.model.ServiceId;
 public record SlotUse(String service, ServiceId serviceId, long slot, String source, Loss loss) {
   public static final long GLOBAL = -1;
 
-  /** How the slot has lost data without anybody accepting it. The stored names never change. */
+  /** How the slot has lost data. The stored names never change. */
   public enum Loss {
     NONE,
     /** It has started on another node, without this volume. */
@@ -20,7 +20,11 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     /** This volume was lost, and the slot's policy let it start with an empty one. */
     STARTED_EMPTY,
     /** An earlier volume of this name is back, and hides what the slot has written since. */
-    REVERTED
+    REVERTED,
+    /**
+     * An operator has let it go on without this copy, which may have the only rows of their kind.
+     */
+    ACCEPTED
   }
 
   /** Whether both are the same mount of the same slot. */

@@ -111,6 +111,16 @@ public record DataRepairs(LocalData data, Service service) {
                     record.state().words(record.content().movedTo())));
       }
     }
+    current(slot).stream()
+        .filter(record -> record.state().isLost())
+        .flatMap(record -> data.needing(record).stream())
+        .flatMap(user -> olderCopies(data, user.service(), user.slot()).stream())
+        .distinct()
+        .forEach(
+            copy ->
+                effects.add(
+                    "It could instead return to the older copy %s on %s."
+                        .formatted(copy.name(), copy.host().hostname())));
     List<Task> tasks = tasks();
     for (Task task : tasks) {
       SlotData.Home home = awaitedHome(data.view(), task).orElse(null);
@@ -143,7 +153,7 @@ public record DataRepairs(LocalData data, Service service) {
               user ->
                   effects.add(
                       (user.loss() == SlotUse.Loss.LEFT
-                              ? "%s goes on without the data in volume %s on %s. A prune may then remove that copy."
+                              ? "%s goes on without the data in volume %s on %s. That copy stays until you remove it."
                               : "%s goes on without the data that volume %s on %s has lost.")
                           .formatted(user.slotName(), record.name(), record.host().hostname())));
     }

@@ -186,4 +186,5 @@ components:
         state: { $ref: "#/components/schemas/LocalVolumeState" }
         bytes: { type: integer, description: absent unless its node has measured it }
         slots: { type: array, items: { type: string } }
+        unique: { type: boolean, description: it has data that the current copy may lack }
         kept: { type: string, description: why it stays; empty if it is removed }
