@@ -78,6 +78,9 @@ final class VolumeGateTest {
         "skep data start-empty db.1");
     assertThat(daemon.docker().run(words("run --rm -v db:/d:ro busybox cat /d/rows")).err())
         .contains("volume db was removed");
+    assertThat(daemon.skep("run", "db", "--", "ls", "/d").err()).contains("volume db was removed");
+    assertThat(daemon.docker().run(words("run --rm -v reset:/d busybox ls /d")).err())
+        .contains("WARNING: volume reset has lost its data");
     docker("service scale -d db=1 reset=1");
     awaitText(
         () -> docker("service ps --no-trunc db"), "waiting for its data: volume db was removed");

@@ -120,7 +120,7 @@ public final class VolumeGate {
             || volume.services().stream()
                 .anyMatch(
                     service ->
-                        service.name().equals(container.service())
+                        service.name().equals(container.owner())
                             || container.isComposeTwinOf(service.name())
                             || resolved(container)
                                 .program()

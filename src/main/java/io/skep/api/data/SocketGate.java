@@ -1,6 +1,7 @@
 package io.skep.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.data.NodeData;
 import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerConfigs;
@@ -138,8 +139,37 @@ public record SocketGate(
                             .secondWriter(asked)
                             .filter(it -> container.isComposeTwinOf(it.other().service()));
                   })
-              .thenCompose(obstacle -> passed(obstacle, creation, request));
+              .thenCompose(obstacle -> passed(obstacle, creation, request))
+              .thenCompose(
+                  created ->
+                      blocking(data -> withWarnings(created, data.expected(), mounts.keySet())));
     };
+  }
+
+  /**
+   * A restore may fill a lost volume, but a backup of it would be empty; the client prints this.
+   */
+  private static ApiResponse withWarnings(
+      ApiResponse created, List<ExpectedVolume> expected, Set<String> mounted) {
+    List<ExpectedVolume> lost =
+        expected.stream()
+            .filter(
+                it ->
+                    mounted.contains(it.name()) && it.state().isLost() && !it.services().isEmpty())
+            .toList();
+    if (lost.isEmpty()
+        || created.status() != 201
+        || !(MadeNetwork.tree(created) instanceof ObjectNode answer)) {
+      return created;
+    }
+    lost.forEach(
+        volume ->
+            answer
+                .withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)
+                .add(
+                    "volume %s has lost its data, and its service takes whatever is written to it now"
+                        .formatted(volume.name())));
+    return ApiResponse.json(201, answer);
   }
 
   /**

@@ -29,6 +29,13 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
         : "";
   }
 
+  /** Returns the service of its task, or that of its {@code skep run}; else an empty text. */
+  public String owner() {
+    return container.equals(label("com.docker.swarm.task.name"))
+        ? OneOff.ownerName(label("com.docker.swarm.service.name"))
+        : "";
+  }
+
   /** Whether {@code docker compose up} has made it for the file that this service comes from. */
   public boolean isComposeTwinOf(String service) {
     return service().isEmpty()
