@@ -57,6 +57,17 @@ final class StackVolumesTest {
         .contains("the old task stops first");
   }
 
+  @Test
+  void thePlanWarnsOfAVolumeAtAnotherPath() {
+    String db =
+        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /var/lib/%s/data}]}";
+    bench.deploy(db.formatted("postgresql"));
+    assertThat(others(bench.draft(db.formatted("postgres")).warnings()))
+        .singleElement()
+        .asString()
+        .contains("no longer mounts the volume s_data at /var/lib/postgresql/data");
+  }
+
   /** Leaves out the warning that each single replica with a volume and no label gets. */
   static List<String> others(List<String> warnings) {
     return warnings.stream().filter(each -> !each.contains(STARTS_EMPTY)).toList();

@@ -37,6 +37,18 @@ public final class DataRisks {
     if (wouldStartEmpty(view, spec)) {
       warnings.add(startsEmpty(view, String.valueOf(spec.name())));
     }
+    LocalData data = new LocalData(view);
+    data.of(String.valueOf(spec.name())).stream()
+        .filter(record -> record.state().isLost() && !data.needing(record).isEmpty())
+        .forEach(
+            record ->
+                warnings.add(
+                    "%s lacks its data: volume %s on %s %s"
+                        .formatted(
+                            spec.name(),
+                            record.name(),
+                            record.host().hostname(),
+                            record.state().words(record.content().movedTo()))));
     boolean startsFirst =
         Stream.of(spec.updateConfig(), spec.rollbackConfig())
             .anyMatch(it -> it != null && UpdateOrder.START_FIRST.is(it.order()));

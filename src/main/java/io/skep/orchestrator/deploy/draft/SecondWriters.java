@@ -86,14 +86,14 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
 
   private void add(
       ServiceStep step, String storage, Service other, boolean isRenamed, String remedy) {
-    if (VolumeChecks.isFree(requireNonNull(step.to()).spec())) {
+    if (DataPolicy.shares(requireNonNull(step.to()).spec())) {
       return;
     }
     String words =
         "%s: it would write to %s beside %s; %s"
             .formatted(step.name(), storage, other.name(), remedy);
     if (isRenamed) {
-      problems.add(words + ", or else label it " + DataPolicy.LABEL + "=freely");
+      problems.add(words + ", or else label it " + DataPolicy.SHARE_LABEL + "=true");
     } else {
       warnings.add(words);
     }
@@ -116,7 +116,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     return !spec.runsToCompletion() && spec.replicas().filter(count -> count == 1).isPresent();
   }
 
-  private static Set<String> targets(ServiceSpec spec, String storage) {
+  static Set<String> targets(ServiceSpec spec, String storage) {
     return Holdings.mounts(spec.taskTemplate())
         .filter(mount -> storage.equals(mount.source()))
         .map(Mount::target)

@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
+
 import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.ServiceStep;
@@ -59,10 +60,26 @@ record VolumeChecks(
         .distinct()
         .forEach(this::shared);
     steps.forEach(this::canaries);
+    steps.forEach(this::retargeted);
     steps.stream()
         .filter(ServiceStep::changes)
         .flatMap(step -> Stream.ofNullable(step.to()))
         .forEach(to -> warnings.addAll(DataRisks.warnings(view, to.spec())));
+  }
+
+  /** A program that looks for its files at the old path starts on an empty directory. */
+  private void retargeted(ServiceStep step) {
+    for (String volume : local(step.from()).stream().filter(local(step.to())::contains).toList()) {
+      Set<String> now = SecondWriters.targets(requireNonNull(step.to()).spec(), volume);
+      SecondWriters.targets(requireNonNull(step.from()).spec(), volume).stream()
+          .filter(target -> !now.contains(target))
+          .sorted()
+          .forEach(
+              target ->
+                  warnings.add(
+                      "%s no longer mounts the volume %s at %s; a program that looks there starts without its data"
+                          .formatted(step.name(), volume, target)));
+    }
   }
 
   /** A canary runs beside the old task of its slot, and only the homes show an image's volumes. */
