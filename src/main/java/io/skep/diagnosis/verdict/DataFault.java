@@ -31,7 +31,7 @@ public record DataFault(
 
   private static final List<String> WORST_FIRST = List.of(MISSING, SECOND_WRITER, LEFT);
 
-  /** Returns the faults of a service, the worst first. */
+  /** Returns the faults of a service, the worst first; those of slots without a task come last. */
   public static List<DataFault> of(SwarmView view, String service) {
     LocalData data = new LocalData(view);
     return data.of(service).stream()
@@ -40,7 +40,11 @@ public record DataFault(
                 record.users().stream()
                     .filter(user -> user.service().equals(service))
                     .flatMap(user -> of(data, record, user).stream()))
-        .sorted(Comparator.comparingInt(fault -> WORST_FIRST.indexOf(fault.code())))
+        .sorted(
+            Comparator.comparing(
+                    (DataFault fault) ->
+                        data.tasks(fault.volume(), fault.user()).findAny().isEmpty())
+                .thenComparingInt(fault -> WORST_FIRST.indexOf(fault.code())))
         .toList();
   }
 
