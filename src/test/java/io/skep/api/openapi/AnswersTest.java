@@ -7,10 +7,12 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
+import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.access.EventsOfRoutes;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
+import io.skep.model.inventory.VolumeSurvey;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.JsonServer;
 import io.skep.testbed.LocalDaemon;
@@ -396,15 +398,45 @@ final class AnswersTest {
     String data = SKEP + "/services/db/data/";
     api.post(SKEP + "/data/prune?dryRun=true", "{'service':'db'}");
     api.get(SKEP + "/data?sizes=true");
+    api.post(data + "return", "{'to':'" + from + "'}");
+    until(
+        () ->
+            worker.engine().containers().stream()
+                .noneMatch(it -> it.phase() == ContainerView.Phase.RUNNING));
+    await()
+        .atMost(LocalDaemon.SOON)
+        .until(
+            () ->
+                api.post(SKEP + "/data/prune", "{'service':'db'}")
+                    .at("/copies/0/kept")
+                    .asText()
+                    .isEmpty());
+
+    loseVolume();
+    scaleWithPolicy(1, "0s");
+    until(() -> api.get(SKEP + "/data").toString().contains("has lost its data"));
     api.post(data + "accept");
-    api.post(data + "return?dryRun=true", "{'to':'" + from + "'}");
-    api.post(
-        "/services/db/update?version=" + api.get("/services/db").at("/Version/Index"),
-        api.get("/services/db").path("Spec").toString().replace("\"Replicas\":1", "'Replicas':0"));
-    until(() -> worker.engine().containers().isEmpty());
-    worker.engine().volumes().removeIfUnused("rows");
-    until(() -> api.get(SKEP + "/data").toString().contains("lacks its data"));
+    loseVolume();
     api.post(data + "start-empty", "{'slot':1}");
+  }
+
+  private void loseVolume() throws IOException {
+    until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
+    Files.writeString(folder.resolve("volumes/rows/_data/table"), "two");
+    until(
+        () -> api.get(SKEP + "/data?service=db").at("/volumes/0/state").asText().equals("filled"));
+    scaleWithPolicy(0, "never");
+    until(() -> containers.users("rows").isEmpty());
+    containers.volumes().removeIfUnused("rows");
+    until(() -> api.get(SKEP + "/data").toString().contains("lacks its data"));
+  }
+
+  private void scaleWithPolicy(int replicas, String policy) {
+    JsonNode service = api.get("/services/db");
+    ObjectNode spec = service.path("Spec").deepCopy();
+    spec.withObject("/Mode/Replicated").put("Replicas", replicas);
+    spec.withObject("/Labels").put("io.skep.data.move", policy);
+    api.post("/services/db/update?version=" + service.at("/Version/Index"), spec.toString());
   }
 
   private void subscriptions() throws IOException {
