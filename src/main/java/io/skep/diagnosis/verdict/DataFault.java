@@ -71,8 +71,8 @@ public record DataFault(
               List.of(
                   "docker service update --label-add %s=true %s  # only if they are meant to share it"
                       .formatted(DataPolicy.SHARE_LABEL, user.service()),
-                  "docker stop CONTAINER  # on %s, for the one that should not run"
-                      .formatted(record.host().hostname()))));
+                  "docker stop %s  # on %s"
+                      .formatted(stranger(record, user), record.host().hostname()))));
     }
     if (!data.hasOpenLoss(record, user)) {
       return Optional.empty();
@@ -102,6 +102,15 @@ public record DataFault(
             user,
             reason,
             Stream.concat(Stream.of(accept), goBack(data, user)).toList()));
+  }
+
+  /** Returns a second writer that is no task of the service; else the last one. */
+  private static String stranger(VolumeRecord record, SlotUse user) {
+    List<String> writers = record.content().secondWriters();
+    return writers.stream()
+        .filter(name -> !name.startsWith(user.service() + "."))
+        .findFirst()
+        .orElse(writers.getLast());
   }
 
   private static DataFault lost(LocalData data, VolumeRecord record, SlotUse user, String volume) {
