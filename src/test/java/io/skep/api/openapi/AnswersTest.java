@@ -7,7 +7,6 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
-import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.access.EventsOfRoutes;
 import io.skep.api.http.FakeEngine;
@@ -390,31 +389,29 @@ final class AnswersTest {
     manager.skep("data", "watch", "db").orThrow();
     api.get(SKEP + "/moves/db");
     api.get(SKEP + "/moves");
-    oldCopies(from, worker);
+    oldCopies(from);
     api.delete("/services/db");
   }
 
-  private void oldCopies(String from, LocalDaemon worker) throws IOException {
+  private void oldCopies(String from) throws IOException {
     String data = SKEP + "/services/db/data/";
     api.post(SKEP + "/data/prune?dryRun=true", "{'service':'db'}");
     api.get(SKEP + "/data?sizes=true");
     api.post(data + "return", "{'to':'" + from + "'}");
-    until(
-        () ->
-            worker.engine().containers().stream()
-                .noneMatch(it -> it.phase() == ContainerView.Phase.RUNNING));
+    until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
     await()
         .atMost(LocalDaemon.SOON)
-        .until(
-            () ->
-                api.post(SKEP + "/data/prune", "{'service':'db'}")
-                    .at("/copies/0/kept")
-                    .asText()
-                    .isEmpty());
+        .until(() -> manager.skep("data", "move", "--yes", "db").exit() == 0);
+    api.post(data + "return", "{'to':'" + from + "'}");
+    until(
+        () ->
+            api.post(SKEP + "/data/prune", "{'service':'db'}")
+                .findValuesAsText("kept")
+                .contains(""));
 
     loseVolume();
     scaleWithPolicy(1, "0s");
-    until(() -> api.get(SKEP + "/data").toString().contains("has lost its data"));
+    until(() -> api.get(SKEP + "/data?service=db").toString().contains("has lost its data"));
     api.post(data + "accept");
     loseVolume();
     api.post(data + "start-empty", "{'slot':1}");
@@ -428,7 +425,7 @@ final class AnswersTest {
     scaleWithPolicy(0, "never");
     until(() -> containers.users("rows").isEmpty());
     containers.volumes().removeIfUnused("rows");
-    until(() -> api.get(SKEP + "/data").toString().contains("lacks its data"));
+    until(() -> api.get(SKEP + "/data?service=db").toString().contains("lacks its data"));
   }
 
   private void scaleWithPolicy(int replicas, String policy) {
