@@ -1,6 +1,5 @@
 package io.skep.orchestrator.deploy.draft;
 
-
 import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.ServiceStep;
