@@ -279,6 +279,16 @@ public record DataRepairs(LocalData data, Service service) {
         || volumes.stream().anyMatch(it -> moves.claiming(node, it.volume()).isPresent())) {
       return Optional.of("a move of its volumes is under way; see skep data ls");
     }
+    if (volumes.stream().anyMatch(it -> !it.copy().equals(it.volume()))
+        && tasks().stream()
+            .anyMatch(
+                task ->
+                    task.isRunning()
+                        && node.equals(task.nodeId())
+                        && volumes.stream().anyMatch(it -> it.user().slot() == task.slot()))) {
+      return Optional.of(
+          "its task runs there on the present copy; scale %s to 0 first".formatted(service.name()));
+    }
     for (DataEvent.Returned each : volumes) {
       Optional<SlotUse> other =
           data.find(node, each.volume()).filter(_ -> !each.copy().equals(each.volume())).stream()
