@@ -161,7 +161,7 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
                   .filter(name -> isKept(task, name));
       names.forEach(name -> required.put(name, task.met().required().contains(source)));
     }
-    for (String name : required.keySet()) {
+    for (String name : List.copyOf(required.keySet())) {
       if (required.getOrDefault(name, false) && disk.look(name).files() != CopyState.EMPTY) {
         required.replaceAll((_, _) -> false);
       }
