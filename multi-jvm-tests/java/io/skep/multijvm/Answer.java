@@ -9,7 +9,7 @@ import java.io.IOException;
  *
  * @param head the status line and the headers
  */
-record Answer(int status, String head, String text) {
+public record Answer(int status, String head, String text) {
 
   boolean isOk() {
     return status < 400;
@@ -21,7 +21,7 @@ record Answer(int status, String head, String text) {
   }
 
   /** The body of an answer that has to be good. */
-  JsonNode ok() throws IOException {
+  public JsonNode ok() throws IOException {
     if (!isOk()) {
       throw new IOException(status + " " + text.strip());
     }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  *
  * @param limit how long one request may take
  */
-record Api(URI host, Duration limit) {
+public record Api(URI host, Duration limit) {
 
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -42,12 +42,12 @@ record Api(URI host, Duration limit) {
     }
   }
 
-  Answer get(String path) throws IOException {
+  public Answer get(String path) throws IOException {
     return send("GET", path, "");
   }
 
   /** The collection at a path, filtered by one key. */
-  JsonNode list(String path, String key, String value) throws IOException {
+  public JsonNode list(String path, String key, String value) throws IOException {
     String filters = "{\"" + key + "\":[\"" + value + "\"]}";
     return get(path + "?filters=" + URLEncoder.encode(filters, StandardCharsets.UTF_8)).ok();
   }
@@ -57,7 +57,7 @@ record Api(URI host, Duration limit) {
   }
 
   /** Sends a request and reads its whole answer, whatever the status. */
-  Answer send(String method, String path, String body) throws IOException {
+  public Answer send(String method, String path, String body) throws IOException {
     return send(method, path, body, Map.of());
   }
 
