@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.testbed.EngineTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -27,17 +29,18 @@ final class CarelessOperatorTest {
   private static final Path LAUNCHER = Path.of(System.getProperty("careless.launcher", "skep"));
 
   private final List<String> failures = new ArrayList<>();
+  private final List<Step> played = new ArrayList<>();
+  private final List<Step> refused = new ArrayList<>();
   private int rounds;
-  private int played;
 
   @Test
   void theLawsHoldAfterEachStep() {
     try (Swarm swarm = new Swarm(LAUNCHER.toAbsolutePath())) {
       if (REPLAY.isEmpty()) {
         SplittableRandom seeds = new SplittableRandom(SEED);
-        while (played < STEPS) {
+        while (played.size() < STEPS) {
           SplittableRandom random = seeds.split();
-          int length = Math.min(ROUND_STEPS, STEPS - played);
+          int length = Math.min(ROUND_STEPS, STEPS - played.size());
           playRound(swarm, round -> draw(round, random, length));
         }
       } else {
@@ -46,8 +49,20 @@ final class CarelessOperatorTest {
         }
       }
     }
-    System.out.printf("%d steps in %d rounds, %d failed%n", played, rounds, failures.size());
+    printCounts();
     assertThat(failures).isEmpty();
+  }
+
+  /** A command that always fails breaks no law, so this shows how often each was refused. */
+  private void printCounts() {
+    List<String> actions = played.stream().map(Step::action).toList();
+    List<String> refusals = refused.stream().map(Step::action).toList();
+    for (String action : new TreeSet<>(actions)) {
+      System.out.printf(
+          "%-18s %4d times, %4d with a failed command%n",
+          action, Collections.frequency(actions, action), Collections.frequency(refusals, action));
+    }
+    System.out.printf("%d steps in %d rounds, %d failed%n", played.size(), rounds, failures.size());
   }
 
   private static void draw(Round round, SplittableRandom random, int length) {
@@ -82,7 +97,8 @@ final class CarelessOperatorTest {
       e.printStackTrace(System.out);
       failure = "A step could not be performed: " + e;
     }
-    played += Math.max(1, round.steps().size());
+    played.addAll(round.steps());
+    refused.addAll(round.refused());
     if (!failure.isEmpty()) {
       Path evidence = Path.of("target/careless/seed-%d-round-%d".formatted(SEED, rounds));
       System.out.printf(

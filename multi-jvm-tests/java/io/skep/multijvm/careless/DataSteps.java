@@ -43,7 +43,7 @@ final class DataSteps {
               (round, _) -> startEmpty(round)),
           new Action(
               "data-return",
-              30,
+              18,
               (round, _) -> hasService(round) && round.swarm.copies().size() > 1,
               (round, _) -> returnToOlderCopy(round)),
           new Action(

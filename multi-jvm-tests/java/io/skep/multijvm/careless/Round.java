@@ -34,6 +34,7 @@ final class Round implements AutoCloseable {
   Optional<Backup> backup = Optional.empty();
 
   private final List<Step> steps = new ArrayList<>();
+  private final List<Step> refused = new ArrayList<>();
   private final StringBuilder transcript = new StringBuilder();
   private Optional<Ran> refusal = Optional.empty();
 
@@ -48,6 +49,11 @@ final class Round implements AutoCloseable {
   /** Returns the steps that were begun. */
   List<Step> steps() {
     return List.copyOf(steps);
+  }
+
+  /** Returns the steps in which a command failed. */
+  List<Step> refused() {
+    return List.copyOf(refused);
   }
 
   boolean applies(Step step) {
@@ -65,6 +71,7 @@ final class Round implements AutoCloseable {
     transcript.append("\n# %d. %s, at %s\n".formatted(steps.size(), step, start));
     Action.of(step).perform().accept(this, step);
     String state = phase == Phase.ENDED ? "ends the round" : laws.check();
+    refusal.ifPresent(_ -> refused.add(step));
     transcript.append("# ").append(state).append('\n');
     System.out.printf(
         "%3d %5.1f s  %-36s %s%s%n",
