@@ -39,7 +39,8 @@ final class EngineSteps {
           new Action(
               "skep-run",
               8,
-              (round, _) -> round.status().running().isPresent(),
+              // As the manual says, the command gets none of the slot's anonymous volumes.
+              (round, _) -> round.hasNamedVolume && round.status().running().isPresent(),
               (round, _) -> runBeside(round)),
           new Action(
               "second-writer",
