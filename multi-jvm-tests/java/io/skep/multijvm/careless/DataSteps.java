@@ -42,10 +42,10 @@ final class DataSteps {
               (round, _) -> hasService(round) && round.status().reasonToWait().isPresent(),
               (round, _) -> startEmpty(round)),
           new Action(
-              "data-return",
+              "data-return other|third|any|any",
               18,
               (round, _) -> hasService(round) && round.swarm.copies().size() > 1,
-              (round, _) -> returnToOlderCopy(round)),
+              DataSteps::returnToOlderCopy),
           new Action(
               "data-accept",
               30,
@@ -143,9 +143,10 @@ final class DataSteps {
     }
   }
 
-  private static void returnToOlderCopy(Round round) {
+  private static void returnToOlderCopy(Round round, Step step) {
+    String to = step.argument(0).equals("any") ? "" : " --to " + round.host(step);
     List<Container> before = round.status().taskContainers();
-    if (round.skep("data return --yes " + SLOT).exit() == 0) {
+    if (round.skep("data return --yes " + SLOT + to).exit() == 0) {
       round.laws.allowOlderCopy();
       Waits.until(
           "the task has left its copy",
