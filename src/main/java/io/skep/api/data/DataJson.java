@@ -9,6 +9,7 @@ import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.DataPolicy;
 import io.skep.state.LocalData;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,7 +54,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
         "policy",
         users.stream()
             .filter(user -> data.service(user.service()).isPresent())
-            .map(user -> data.policy(user).text())
+            .map(user -> DataPolicy.text(data.policy(user)))
             .distinct()
             .collect(Collectors.joining(", ")));
     ArrayNode slots = json.putArray("users");

@@ -25,6 +25,7 @@ import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.display.PlainText;
 import io.skep.model.inventory.VolumeSurvey;
+import io.skep.model.spec.DataPolicy;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
@@ -100,7 +101,7 @@ public record DataRoutes(Gate gate) {
     return surveys.thenApply(
         sizes -> {
           ObjectNode json =
-              Json.object().put("defaultPolicy", data.view().defaultDataPolicy().text());
+              Json.object().put("defaultPolicy", DataPolicy.text(data.view().defaultDataPolicy()));
           json.putArray("volumes").addAll(new DataJson(data, sizes).list(records, shown));
           return ApiResponse.json(200, json);
         });

@@ -89,8 +89,8 @@ public sealed interface DataPolicy {
   }
 
   /** Returns the policy as a value of the label. */
-  default String text() {
-    return switch (this) {
+  static String text(DataPolicy policy) {
+    return switch (policy) {
       case Never _ -> "never";
       case Freely _ -> "freely";
       case After(Duration wait) ->

@@ -28,7 +28,7 @@ public final class DataRisks {
   /** Returns the sentence about the services for which {@link #wouldStartEmpty} holds. */
   public static String startsEmpty(SwarmView view, String services) {
     return "%s would start with an empty volume if its node is drained, or down for %s; label it %s=never, or set that for the swarm with: skep data policy never"
-        .formatted(services, view.defaultDataPolicy().text(), DataPolicy.LABEL);
+        .formatted(services, DataPolicy.text(view.defaultDataPolicy()), DataPolicy.LABEL);
   }
 
   /** Returns the warnings of a plan that creates a service or changes it. */
