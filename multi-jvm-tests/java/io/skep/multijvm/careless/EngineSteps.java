@@ -121,9 +121,12 @@ final class EngineSteps {
   /** On a host without the volume, the engine creates an empty one of that name. */
   private static void runBackupScript(Round round, Step step) {
     Host host = round.host(step);
-    String command = "run --rm --network none -v %s:/data busybox du -s /data/.";
     Ran ran =
-        round.docker(host, Socket.named(step.argument(1)), command.formatted(round.laws.volume()));
+        round.docker(
+            host,
+            Socket.named(step.argument(1)),
+            "run --rm --network none -v %s:/data busybox du -s /data/."
+                .formatted(round.laws.volume()));
     boolean hasData =
         round
             .laws
@@ -145,12 +148,12 @@ final class EngineSteps {
   /** Skep cannot prevent this, and has to report it. It ruins the database, so the round ends. */
   private static void startSecondWriter(Round round) {
     Container task = round.status().running().orElseThrow();
-    String command = "run -d --network none -v %s:/var/lib/postgresql/data %s %s";
     round
         .docker(
             task.host(),
             Socket.ENGINE,
-            command.formatted(task.volume(), Swarm.IMAGE, StackFile.COMMAND))
+            "run -d --network none -v %s:/var/lib/postgresql/data %s %s"
+                .formatted(task.volume(), Swarm.IMAGE, StackFile.COMMAND))
         .orThrow();
     round.laws.checkReported("writer", "a second database runs on the task's volume");
     round.phase = Round.Phase.ENDED;

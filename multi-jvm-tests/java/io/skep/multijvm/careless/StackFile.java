@@ -25,8 +25,14 @@ record StackFile(String format, String policy, String order, boolean named, Stri
   /** The hosts share one page cache, which survives their power cuts, so fsync only costs time. */
   static final String COMMAND = "postgres -c fsync=off -c shared_buffers=8MB -c jit=off";
 
-  private static final String TEXT =
-      """
+  static StackFile plain(boolean named, String team) {
+    return new StackFile("compose", "none", "stop-first", named, team);
+  }
+
+  /** Writes the file to a host. Each release replaces the task. */
+  Path write(Host host, int release) {
+    String text =
+        """
       x-skep-format: %1$s
       services:
         db:
@@ -44,27 +50,19 @@ record StackFile(String format, String policy, String order, boolean named, Stri
       networks:
         default: {labels: {team: %5$s}}
       %10$s
-      """;
-
-  static StackFile plain(boolean named, String team) {
-    return new StackFile("compose", "none", "stop-first", named, team);
-  }
-
-  /** Writes the file to a host. Each release replaces the task. */
-  Path write(Host host, int release) {
-    String text =
-        TEXT.formatted(
-            format,
-            Swarm.IMAGE,
-            READ_AS,
-            release,
-            team,
-            named ? "volumes: [\"data:/var/lib/postgresql/data\"]" : "",
-            order.equals("start-first") ? "healthcheck: {test: pg_isready, interval: 1s}" : "",
-            policy.equals("none") ? "" : ", " + POLICY_LABEL + ": " + policy,
-            order,
-            named ? "volumes: {data: {}}" : "",
-            COMMAND);
+      """
+            .formatted(
+                format,
+                Swarm.IMAGE,
+                READ_AS,
+                release,
+                team,
+                named ? "volumes: [\"data:/var/lib/postgresql/data\"]" : "",
+                order.equals("start-first") ? "healthcheck: {test: pg_isready, interval: 1s}" : "",
+                policy.equals("none") ? "" : ", " + POLICY_LABEL + ": " + policy,
+                order,
+                named ? "volumes: {data: {}}" : "",
+                COMMAND);
     return host.write(STACK + "/compose.yaml", text);
   }
 }

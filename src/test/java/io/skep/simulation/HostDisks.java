@@ -196,11 +196,11 @@ final class HostDisks implements MoveDisks {
   public Optional<Map<String, String>> obey(SimulatedNode node, AgentQuestion order) {
     HostDisk disk = add(node);
     Map<String, String> names = new TreeMap<>();
-    switch (order) {
+    return switch (order) {
       case AgentQuestion.AdoptVolumes(String move, long _, List<String> volumes) -> {
         Staged part = staged(node, move);
         if (part.ended != null || (part.adopted == null && isUsed(node, volumes))) {
-          return Optional.empty();
+          yield Optional.empty();
         }
         if (part.adopted == null) {
           volumes.forEach(
@@ -210,19 +210,19 @@ final class HostDisks implements MoveDisks {
           part.copies.forEach(disk::put);
           part.adopted = names;
         }
-        return Optional.of(part.adopted);
+        yield Optional.of(part.adopted);
       }
       case AgentQuestion.SetVolumesAside(String move, long _, List<String> volumes, String to) -> {
         Staged part = staged(node, move);
         if (part.ended == null && isUsed(node, volumes)) {
-          return Optional.empty();
+          yield Optional.empty();
         }
         for (String name : part.ended == null ? volumes : List.<String>of()) {
           disk.setAside(name, "moved-" + move).ifPresent(aside -> names.put(name, aside));
           Optional.ofNullable(names.get(name)).ifPresent(_ -> disk.moved(name, to));
         }
         part.ended = Objects.requireNonNullElse(part.ended, names);
-        return Optional.of(part.ended);
+        yield Optional.of(part.ended);
       }
       case AgentQuestion.DiscardVolumes(String move, long _, List<String> keep) -> {
         Staged part = staged(node, move);
@@ -233,10 +233,10 @@ final class HostDisks implements MoveDisks {
                       .ifPresent(aside -> names.put(name, aside)));
           part.ended = names;
         }
-        return Optional.of(part.ended);
+        yield Optional.of(part.ended);
       }
       default -> throw new IllegalArgumentException(order.toString());
-    }
+    };
   }
 
   private static Optional<String> discard(

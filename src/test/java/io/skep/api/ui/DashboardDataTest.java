@@ -100,11 +100,11 @@ final class DashboardDataTest {
   private static void setAvailability(String name, String availability) {
     JsonNode node = get("/nodes/" + name);
     ObjectNode spec = node.get("Spec").deepCopy();
-    String path = "/nodes/%s/update?version=%s";
     alpha
         .daemon()
         .post(
-            path.formatted(node.get("ID").asText(), node.at("/Version/Index")),
+            "/nodes/%s/update?version=%s"
+                .formatted(node.get("ID").asText(), node.at("/Version/Index")),
             spec.put("Availability", availability).toString());
   }
 
