@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
@@ -81,6 +82,8 @@ final class DataLaws {
               .putIfAbsent(slot(task), writers.get(slot(task)).node());
         }
       }
+      case DataEvent.SlotReleased(String service, long slot) ->
+          writers.remove(service + "." + slot);
       case TaskEvent.TaskCreated created when created.nodeId() != null ->
           global.add(created.serviceId());
       case ServiceEvent.ServiceRolledBack back -> {
