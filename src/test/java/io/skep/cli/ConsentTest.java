@@ -26,7 +26,7 @@ final class ConsentTest {
       ".* (ls|show|watch|inspect|read|create|check|plan)|skep (plan|explain|net) .*"
           + "|skep access (approvals|ca|certificate|token|whoami)"
           + "|skep (api|at|backup|completion|context|daemon|diff|doctor|export|health|history|log|output|ps"
-          + "|retention|revisions|run|stats|timeline|ui|verify|version|what-if|why)";
+          + "|data volumes|retention|revisions|run|stats|timeline|ui|verify|version|what-if|why)";
 
   @TempDir static Path folder;
   private static LocalDaemon daemon;

@@ -3,6 +3,7 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.volume.VolumeCommand;
@@ -32,11 +33,13 @@ final class AutomationLawsTest {
     CommandTypes.NOT_A_USERS.values().forEach(users::removeAll);
     users.removeIf(DeploymentCommand.class::isAssignableFrom); // StackLawsTest gives these.
     users.removeIf(MoveCommand.class::isAssignableFrom); // MoveLawsTest gives these.
+    users.removeIf(DataEvent.class::isAssignableFrom); // CarelessOperatorLawsTest gives these.
     users.removeIf(
         VolumeCommand.class::isAssignableFrom); // So do VolumeLawsTest and VolumeCasesTest.
 
     simulate(25, () -> given.containsAll(users));
 
+    given.removeIf(DataEvent.class::isAssignableFrom);
     assertThat(given).containsExactlyInAnyOrderElementsOf(users);
     assertThat(reached)
         .containsKeys(
