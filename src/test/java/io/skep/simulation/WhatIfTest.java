@@ -41,7 +41,7 @@ final class WhatIfTest extends LawBench {
   void mostTasksOfAnyHistoryArePlacedWhereTheyWere() {
     long all = 0;
     long same = 0;
-    for (int seed = 1; seed <= 18; seed++) {
+    for (int seed = 1; seed <= 60; seed++) {
       Story story = new Story(Seeds.generator(seed), 10);
       if (!story.isDark()) {
         story.run();
