@@ -133,6 +133,7 @@ public final class NetworkFeed {
             SUBSCRIPTION,
             DEPLOYMENT,
             MOVE,
+            DATA,
             REQUEST,
             REFUSAL,
             ACCESS,
