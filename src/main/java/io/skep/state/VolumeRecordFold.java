@@ -149,7 +149,7 @@ final class VolumeRecordFold {
       // The gate expected nothing here, so what was known of an old copy may be outdated.
       next = next.with(record.content().with("", CopyState.UNKNOWN, ""));
     }
-    if (next.state() == CopyState.GIVEN_UP) {
+    if (!next.state().needsProtection()) {
       next = next.with(next.content().with("", CopyState.UNKNOWN, "")); // The task may write now.
     }
     put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.withAdopted(task)));
