@@ -155,7 +155,7 @@ public record ExpectedVolumes(LocalData data) {
 
   /**
    * A prune spares a current copy that the service or its rollback mounts. It spares an old copy of
-   * a slot that has lost data, or whose current copy cannot be seen.
+   * a slot that has lost data, or whose current copy is not known to have files.
    */
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
@@ -169,7 +169,7 @@ public record ExpectedVolumes(LocalData data) {
         || data.hasOpenLoss(user)
         || (data.wants(user)
             && data.currentCopy(record, user)
-                .filter(current -> !current.state().isLost())
+                .filter(current -> current.state() == CopyState.FILLED)
                 .flatMap(current -> data.view().node(data.node(current.host())))
                 .filter(node -> node.value().isReady())
                 .isEmpty());

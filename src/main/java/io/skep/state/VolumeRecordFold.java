@@ -200,12 +200,10 @@ final class VolumeRecordFold {
                           .find(move.from().id(), name)
                           .ifPresent(
                               source ->
-                                  put(
-                                      withoutLoss(source)
-                                          .on(
-                                              LocalData.host(
-                                                  move.parts().get(discarded.part()).to()))
-                                          .setAsideAs(copy))));
+                                  abandoned(
+                                      source,
+                                      LocalData.host(move.parts().get(discarded.part()).to()),
+                                      copy)));
       default -> {}
     }
   }
@@ -217,6 +215,14 @@ final class VolumeRecordFold {
       put(old.on(to).with(VolumeRecord.Content.of(old.state())).withUsers(slots));
     }
     put(withoutLoss(old));
+  }
+
+  /** The source counts as unseen again, as a move keeps its copy when that may be the last one. */
+  private void abandoned(VolumeRecord source, DataHost to, String copy) {
+    put(withoutLoss(source).on(to).setAsideAs(copy));
+    if (source.state() == CopyState.FILLED) {
+      put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
+    }
   }
 
   private static VolumeRecord withoutLoss(VolumeRecord record) {
