@@ -185,7 +185,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   private Optional<DataHomes> reported(SwarmView view, Versioned<Task> entry, TaskStatus status) {
     Task task = entry.value();
     ContainerStatus container = status.containerStatus();
-    boolean runs = status.state() == TaskState.RUNNING;
+    // A task that starts after its service was removed serves nobody, and so moves no home.
+    boolean runs =
+        status.state() == TaskState.RUNNING
+            && (view.service(OneOff.owner(task.serviceId())).isPresent()
+                || !view.allows(Feature.VOLUME_RECORDS));
     if (!hasStarted(status)) {
       return Optional.empty();
     }

@@ -107,7 +107,9 @@ final class DataLedger {
                             < 2,
                     task.slotName());
                 stored.add(++rows);
-                if (task.isRunning() && disk.node.isReachable()) {
+                if (task.isRunning()
+                    && disk.node.isReachable()
+                    && swarm.view().service(task.serviceId()).isPresent()) {
                   due.add(rows);
                 }
               });
