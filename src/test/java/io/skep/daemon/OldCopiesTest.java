@@ -63,11 +63,13 @@ final class OldCopiesTest {
       assertThat(table("second", "rows")).hasContent("orders");
       Files.writeString(table("second", "rows"), "ruined");
       awaitText(first, "rows.moved-", "data", "volumes");
+      awaitText(first, "data were moved", "why", "db");
       assertThat(first.skep("data", "return", "--yes", "db").err())
           .contains("choose one with --to");
       first.skep("data", "return", "--yes", "db", "--to", home).orThrow();
       awaitRunningOn(first, second);
       assertThat(table("first", "rows")).hasContent("orders");
+      assertThat(first.skep("why", "db").out()).doesNotContain("data were moved");
 
       Path aside = Files.move(table("first", "rows"), folder.resolve("aside"));
       assertThat(first.skep("data", "prune", "--yes").orThrow())

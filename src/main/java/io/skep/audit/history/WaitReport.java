@@ -7,6 +7,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.MoveId;
 import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Moves;
@@ -14,6 +15,7 @@ import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -72,8 +74,14 @@ public final class WaitReport {
       Move move = moves.get(each).orElseThrow().value();
       for (MoveSpec.Part part : move.spec().parts()) {
         boolean hasMoved = move.spec().parts().indexOf(part) < move.part();
-        if ((hasMoved || move.outstanding().contains(part))
-            && part.uses().stream().anyMatch(use -> use.service().equals(name))) {
+        List<MoveSpec.Use> uses =
+            part.uses().stream().filter(use -> use.service().equals(name)).toList();
+        if (hasMoved
+            && !uses.isEmpty()
+            && uses.stream().noneMatch(use -> isOn(view, use, part.to()))) {
+          return ""; // The slots have left that node since.
+        }
+        if ((hasMoved || move.outstanding().contains(part)) && !uses.isEmpty()) {
           return "data %s from %s to %s (move %s)"
               .formatted(
                   hasMoved ? "were moved" : "are moving",
@@ -84,6 +92,18 @@ public final class WaitReport {
       }
     }
     return "";
+  }
+
+  private static boolean isOn(SwarmView view, MoveSpec.Use use, MoveSpec.Host host) {
+    return view
+        .shared()
+        .homes()
+        .of(use.service())
+        .getOrDefault(use.slot(), SlotData.NONE)
+        .homes()
+        .stream()
+        .limit(1)
+        .anyMatch(home -> home.hostname().equals(host.hostname()));
   }
 
   /** Names a task that waits, where the report is about another one or about none. */
