@@ -46,12 +46,9 @@ final class RequestReaders {
           entry("update-node", ObjectRequests::updateNode),
           entry("move-data", ObjectRequests::moveData),
           entry("cancel-move", it -> plain(it).with(RequestActions.Effect.HARMLESS)),
-          entry(
-              "repair-data",
-              it ->
-                  plain(it)
-                      .describedAs(
-                          it.request().target().path() + " " + it.request().body().utf8String())),
+          entry("start-empty", it -> repair(it, "start with empty volumes")),
+          entry("return-data", it -> repair(it, "return to an older copy of its data")),
+          entry("accept-loss", it -> repair(it, "go on without the data that it has lost")),
           entry(
               "prune-data",
               it ->
@@ -118,5 +115,9 @@ final class RequestReaders {
     } catch (ApiException missing) {
       return it.onMissing(missing);
     }
+  }
+
+  private static RequestActions repair(RequestContext it, String words) throws IOException {
+    return plain(it).describedAs((words + " " + it.request().body().utf8String()).strip());
   }
 }
