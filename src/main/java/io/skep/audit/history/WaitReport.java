@@ -9,6 +9,7 @@ import io.skep.model.MoveId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Moves;
 import io.skep.state.SickNodes;
@@ -103,7 +104,7 @@ public final class WaitReport {
         .homes()
         .stream()
         .limit(1)
-        .anyMatch(home -> home.hostname().equals(host.hostname()));
+        .anyMatch(home -> new LocalData(view).node(home).equals(host.id()));
   }
 
   /** Names a task that waits, where the report is about another one or about none. */
