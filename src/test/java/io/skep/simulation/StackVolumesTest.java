@@ -68,6 +68,20 @@ final class StackVolumesTest {
         .contains("no longer mounts the volume s_data at /var/lib/postgresql/data");
   }
 
+  @Test
+  void aPlanThatIsRefusedForLostDataNamesTheWayOut() {
+    String db =
+        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {labels: {io.skep.data.move: never}}}";
+    bench.deploy(db);
+    bench.remove("db");
+    bench.availability(
+        bench.swarm.view().shared().homes().of("s_db").get(1L).homes().getFirst().node(), "drain");
+    assertThat(bench.forecast(bench.draft(db)).refusals())
+        .singleElement()
+        .asString()
+        .contains("--allow-pending", "skep data start-empty s_db.1");
+  }
+
   /** Leaves out the warning that each single replica with a volume and no label gets. */
   static List<String> others(List<String> warnings) {
     return warnings.stream().filter(each -> !each.contains(STARTS_EMPTY)).toList();

@@ -30,6 +30,7 @@ import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.TrialSwarm;
+import io.skep.orchestrator.data.DataRepairs;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,12 +94,18 @@ public final class DeploymentForecast {
       forecast.unplaced.forEach(
           (service, waiting) ->
               forecast.refusals.add(
-                  "%s: %d of its tasks would find no node: %s%s; --allow-pending deploys without them"
+                  "%s: %d of its tasks would find no node: %s%s; --allow-pending deploys without them%s"
                       .formatted(
                           service,
                           waiting.size(),
                           waiting.getFirst().status().err(),
-                          missingDrivers(waiting.getFirst()))));
+                          missingDrivers(waiting.getFirst()),
+                          DataRepairs.awaitedHome(view, waiting.getFirst())
+                              .map(
+                                  _ ->
+                                      "; if the data are lost, follow it with: skep data start-empty "
+                                          + waiting.getFirst().slotName())
+                              .orElse(""))));
     }
     return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
   }
