@@ -9,6 +9,9 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
+import io.skep.orchestrator.data.DataRepairs;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -105,7 +108,8 @@ final class DrainPace {
 
   /**
    * Whether the slot is without a running task for now. One that has given up, that found no node
-   * even before the drain, or whose failure has paused an update, is not waited for.
+   * even before the drain, that stays with its data on a drained node, or whose failure has paused
+   * an update, is not waited for.
    */
   boolean isDown(SlotTasks slot, Instant drainedAt) {
     return slot.tasks().stream().noneMatch(this::runs)
@@ -115,7 +119,20 @@ final class DrainPace {
                     !service.service().hasPaused()
                         || task.task().revision() != service.service().revision())
             .anyMatch(
-                task -> !task.isUnplaceable() || !task.task().createdAt().isBefore(drainedAt));
+                task ->
+                    !task.isUnplaceable()
+                        || !(task.task().createdAt().isBefore(drainedAt)
+                            || staysOnDrainedNode(task)));
+  }
+
+  /** Whether the task waits without a time limit for a drained node that has its data. */
+  boolean staysOnDrainedNode(SlotTask task) {
+    SwarmView view = service.view();
+    return view.dataPolicy(service.service().spec()) instanceof DataPolicy.Never
+        && DataRepairs.awaitedHome(view, task.task())
+            .flatMap(home -> view.node(new LocalData(view).node(home)))
+            .filter(node -> node.value().isDrained())
+            .isPresent();
   }
 
   /** Whether an update would count the end of the task as a failure. */

@@ -239,7 +239,11 @@ final class ReplicatedDrain {
     boolean alone =
         slots.size() >= service.service().spec().replicas().orElse(1L)
             && tasks()
-                .noneMatch(task -> task.isWanted() && task.task().slot() != old.task().slot());
+                .noneMatch(
+                    task ->
+                        task.isWanted()
+                            && task.task().slot() != old.task().slot()
+                            && !pace.staysOnDrainedNode(task));
     return alone || tasks().anyMatch(task -> pace.standsIn(task, old))
         ? Optional.empty()
         : Optional.of(DrainWait.LAST);
