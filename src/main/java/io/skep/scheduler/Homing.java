@@ -101,11 +101,42 @@ record Homing(
         .or(() -> NamedHomes.withoutData(view, task))
         .flatMap(
             home ->
-                view.service(task.serviceId()).map(service -> choose(task, service.value(), home)));
+                view.service(task.serviceId())
+                    .map(
+                        service ->
+                            choose(
+                                task,
+                                service.value(),
+                                home,
+                                view.dataPolicy(service.value().spec()))))
+        .or(() -> ofJob(task));
   }
 
-  private Choice choose(Task task, Service service, Home home) {
-    DataPolicy policy = view.dataPolicy(service.spec());
+  /**
+   * A job without data of its own goes to the one node on which a service has its volume, and waits
+   * for that node, so that it does not back up an empty namesake.
+   */
+  private Optional<Choice> ofJob(Task task) {
+    Service job =
+        view.service(task.serviceId())
+            .map(it -> it.value())
+            .filter(
+                it ->
+                    it.spec().runsToCompletion()
+                        && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
+            .orElse(null);
+    List<Home> homes = job == null ? List.of() : new LocalData(view).homesOfFiles(task.spec());
+    if (job == null || homes.size() != 1) {
+      return Optional.empty();
+    }
+    NodeInfo node = host(homes.getFirst());
+    return node != null && Pipeline.of(TaskGroup.of(task)).exclusion(node).isPresent()
+        ? Optional.empty()
+        : Optional.of(choose(task, job, homes.getFirst(), new DataPolicy.Never()));
+  }
+
+  private Choice choose(Task task, Service service, Home home, DataPolicy given) {
+    DataPolicy policy = given;
     if (policy instanceof DataPolicy.Freely) {
       return new Leave(DataPolicy.LABEL + "=freely");
     }

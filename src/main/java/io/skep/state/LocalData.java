@@ -7,6 +7,7 @@ import io.skep.model.DataHost;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
+import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
@@ -163,6 +164,22 @@ public record LocalData(SwarmView view) {
   /** Returns the users whose current copy a volume is. Their services may be removed. */
   public List<SlotUse> currentUsers(VolumeRecord record) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();
+  }
+
+  /**
+   * Returns the homes of the slots that need one of a task's named volumes and have had files in
+   * it, one for each node. Jobs do not count, as their files are often only output.
+   */
+  public List<SlotData.Home> homesOfFiles(TaskSpec task) {
+    Map<NodeId, SlotData.Home> homes = new TreeMap<>();
+    Stream.concat(LocalVolumes.of(task).stream(), LocalVolumes.onlyRead(task).stream())
+        .flatMap(name -> named(name).stream())
+        .filter(record -> record.state() == CopyState.FILLED || record.state().isLost())
+        .flatMap(record -> needing(record).stream())
+        .filter(user -> !service(user.service()).orElseThrow().spec().runsToCompletion())
+        .flatMap(user -> home(user).stream())
+        .forEach(home -> homes.putIfAbsent(node(home), home));
+    return List.copyOf(homes.values());
   }
 
   /** Returns the names of the anonymous volumes that a slot keeps. */
