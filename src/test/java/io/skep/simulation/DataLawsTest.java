@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.automation.Rebalancing;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -11,8 +12,11 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.IdSource;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
@@ -28,6 +32,8 @@ import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.data.DataRisks;
+import io.skep.state.LocalData;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
 import java.time.Duration;
@@ -212,6 +218,72 @@ final class DataLawsTest extends LawBench {
     runsOn(other);
     assertThat(warnings())
         .containsExactly("starts without its data: volume data is on n1 (" + why + ")");
+  }
+
+  @Test
+  void aDrainDoesNotWaitForAReplicaThatStaysWithItsData() {
+    start(
+        DB.replicas(2)
+            .mounting(Specs.volume("data-{{.Task.Slot}}"))
+            .withLabel(DataPolicy.LABEL, "never"));
+    swarm.availability(home, "drain");
+    swarm.settle(Duration.ofSeconds(20));
+    assertThat(running(db)).isEmpty();
+  }
+
+  /** Records that the node has found files in the volume of the database. */
+  private void reportFiles() {
+    var _ =
+        swarm
+            .commands()
+            .cluster(Administrator.initialization("swarm", Release.CURRENT.format()), swarm.user());
+    VolumeRecord record = new LocalData(swarm.view()).of("db").getFirst();
+    var _ =
+        swarm
+            .commands()
+            .data(
+                "seen",
+                new DataEvent.VolumeSeen(
+                    DataEvent.Target.of(record, record.host()), "disk-1", CopyState.FILLED, false),
+                swarm.user());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBackupJobGoesToTheVolumeOfItsDatabaseAndWaitsForIt(boolean readOnly) {
+    start(DB.mounting(DATA).withLabel(DataPolicy.LABEL, "never"));
+    reportFiles();
+    Mount mount =
+        new Mount("volume", "data", "/from", readOnly, null, null, null, null, null, null);
+    ServiceId pinned =
+        swarm.create(Specs.job("pinned", 1, 1).constraints("node.hostname==n2").mounting(mount));
+    swarm.up(home, false);
+    ServiceId backup = swarm.create(Specs.job("backup", 1, 1).mounting(mount));
+    swarm.settle(LONG);
+    assertThat(swarm.tasks(pinned)).extracting(Task::nodeId).containsOnly(other);
+    assertThat(swarm.tasks(backup).getLast().status().err())
+        .startsWith("waiting for n1 (down), which has volume data");
+    swarm.up(home, true);
+    swarm.settle(LONG);
+    assertThat(swarm.tasks(backup)).extracting(Task::nodeId).containsOnly(home);
+  }
+
+  @Test
+  void aFurtherReplicaOrReaderIsWarnedOfAnEmptyNamesake() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    assertThat(List.of(DB.replicas(2), Specs.replicated("web", 1)))
+        .allSatisfy(
+            specs -> {
+              assertThat(DataRisks.emptyNamesake(swarm.view(), specs.mounting(DATA)))
+                  .contains(
+                      "volume data has its files on n1; a task that starts on another node gets an empty one");
+              assertThat(
+                      DataRisks.emptyNamesake(
+                          swarm.view(), specs.constraints("node.hostname==n1").mounting(DATA)))
+                  .isEmpty();
+            });
+    assertThat(DataRisks.emptyNamesake(swarm.view(), DB.mounting(DATA))).isEmpty();
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.validation.OwnLabels;
 import io.skep.model.spec.validation.Unsupported;
 import io.skep.model.template.Template;
+import io.skep.orchestrator.data.DataRisks;
 import io.skep.scheduler.VolumeSharers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -51,6 +52,7 @@ public final class ServiceWarnings {
     warnings.addAll(OwnLabels.warnings(spec));
     warnings.addAll(VolumeAdvice.of(view, spec));
     warnings.addAll(VolumeSharers.warnings(view, spec));
+    DataRisks.emptyNamesake(view, spec).ifPresent(warnings::add);
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)
         .flatMap(view::service)

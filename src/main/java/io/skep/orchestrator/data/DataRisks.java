@@ -1,5 +1,6 @@
 package io.skep.orchestrator.data;
 
+import io.skep.model.SlotData;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
@@ -7,10 +8,12 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateOrder;
+import io.skep.orchestrator.Eligibility;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Names what a spec leaves to chance about its data, for plans and {@code skep doctor}. */
@@ -62,6 +65,37 @@ public final class DataRisks {
                   .formatted(spec.name(), volumes.getFirst()));
     }
     return warnings;
+  }
+
+  /**
+   * Returns a warning if a slot of a service has yet to run, and may get an empty namesake of a
+   * volume that has its files on one node.
+   */
+  public static Optional<String> emptyNamesake(SwarmView view, ServiceSpec spec) {
+    TaskSpec task = spec.taskTemplate();
+    LocalData data = new LocalData(view);
+    if (task == null
+        || DataPolicy.of(spec) instanceof DataPolicy.Freely
+        || spec.replicas().orElse(0L)
+            <= view.shared().homes().of(String.valueOf(spec.name())).size()) {
+      return Optional.empty();
+    }
+    List<SlotData.Home> homes = data.homesOfFiles(task);
+    return homes.stream()
+        .filter(_ -> homes.size() == 1)
+        .filter(
+            home ->
+                view.nodes().entrySet().stream()
+                    .anyMatch(
+                        node ->
+                            !node.getKey().equals(data.node(home))
+                                && Eligibility.meets(
+                                    node.getKey(), node.getValue().value(), task.placement())))
+        .findFirst()
+        .map(
+            home ->
+                "volume %s has its files on %s; a task that starts on another node gets an empty one"
+                    .formatted(home.volume(), home.hostname()));
   }
 
   /** Only the records show the volumes that an image declares. */
