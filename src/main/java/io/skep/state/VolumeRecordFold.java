@@ -197,7 +197,7 @@ final class VolumeRecordFold {
               .forEach(
                   (name, copy) ->
                       data()
-                          .find(move.from().id(), name)
+                          .find(data().node(LocalData.host(move.from())), name)
                           .ifPresent(
                               source ->
                                   abandoned(

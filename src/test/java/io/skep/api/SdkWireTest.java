@@ -9,13 +9,13 @@ import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.proxy.DowngradedRoutes;
+import io.skep.model.data.SparedVolumes;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
@@ -55,7 +55,7 @@ final class SdkWireTest {
                   local,
                   list -> list,
                   create -> create,
-                  _ -> CompletableFuture.completedStage(Set.of()));
+                  _ -> CompletableFuture.completedStage(SparedVolumes.NONE));
               SwarmApi.addTo(routes, local, world, Duration.ofHours(24));
             });
     client = facade.client();

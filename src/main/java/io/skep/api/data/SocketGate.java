@@ -18,6 +18,7 @@ import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.RelayedRequests;
 import io.skep.model.UrlText;
 import io.skep.model.data.ExpectedVolume;
+import io.skep.model.data.SparedVolumes;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.data.VolumeWriter;
 import io.skep.model.spec.DataPolicy;
@@ -36,7 +37,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Leads the requests at this host's socket through the gates of its recorded volumes: those that
@@ -64,19 +64,9 @@ public record SocketGate(
         THREADS);
   }
 
-  /**
-   * Returns the names of the volumes that a prune must pass over. A volume that a slot keeps is a
-   * named one, even after its service is removed.
-   *
-   * @param alsoNamed whether the prune takes named volumes too
-   */
-  public CompletionStage<Set<String>> spared(boolean alsoNamed) {
-    return blocking(
-        data ->
-            data.expected().stream()
-                .filter(volume -> volume.spared() || !alsoNamed)
-                .map(ExpectedVolume::name)
-                .collect(Collectors.toSet()));
+  /** Returns the volumes that a prune must pass over, by whether it takes named ones too. */
+  public CompletionStage<SparedVolumes> spared(boolean alsoNamed) {
+    return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
   }
 
   /** Wraps the handler of {@code DELETE /volumes/{name}}. */

@@ -2,7 +2,7 @@ package io.skep.api.proxy;
 
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
-import java.util.Set;
+import io.skep.model.data.SparedVolumes;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -34,7 +34,7 @@ public final class DowngradedRoutes {
       EngineProxy engineProxy,
       UnaryOperator<Handler> listing,
       UnaryOperator<Handler> creating,
-      Function<Boolean, CompletionStage<Set<String>>> spared) {
+      Function<Boolean, CompletionStage<SparedVolumes>> spared) {
     routes
         .get("/containers/json", listing.apply(new ContainerList(engineProxy)))
         .get("/system/df", new DiskUsage(engineProxy))

@@ -11,6 +11,7 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.model.UrlText;
+import io.skep.model.data.SparedVolumes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,9 +39,9 @@ final class VolumePruning implements Handler {
 
   private final EngineProxy engineProxy;
 
-  private final Function<Boolean, CompletionStage<Set<String>>> spared;
+  private final Function<Boolean, CompletionStage<SparedVolumes>> spared;
 
-  VolumePruning(EngineProxy engineProxy, Function<Boolean, CompletionStage<Set<String>>> spared) {
+  VolumePruning(EngineProxy engineProxy, Function<Boolean, CompletionStage<SparedVolumes>> spared) {
     this.engineProxy = engineProxy;
     this.spared = spared;
   }
@@ -70,7 +71,7 @@ final class VolumePruning implements Handler {
   }
 
   private CompletionStage<ApiResponse> prune(
-      ApiRequest request, boolean engineLacksAll, boolean named, Set<String> needed) {
+      ApiRequest request, boolean engineLacksAll, boolean named, SparedVolumes needed) {
     Map<String, List<String>> filters = new HashMap<>(request.filters(400));
     filters.remove("all");
     if ((named && needed.isEmpty()) || !Set.of("label", "label!").containsAll(filters.keySet())) {

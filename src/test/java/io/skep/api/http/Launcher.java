@@ -4,10 +4,10 @@ import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SystemRoutes;
+import io.skep.model.data.SparedVolumes;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -34,7 +34,7 @@ final class Launcher {
         engineProxy,
         list -> list,
         create -> create,
-        _ -> CompletableFuture.completedStage(Set.of()));
+        _ -> CompletableFuture.completedStage(SparedVolumes.NONE));
     ApiServer server =
         ApiServer.start(system, addresses, routes.build(), engineProxy, RequestFilter.NONE);
     System.out.println("ready " + server.addresses());

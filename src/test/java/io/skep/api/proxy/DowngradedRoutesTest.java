@@ -11,12 +11,12 @@ import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.Json;
 import io.skep.api.http.RawClient;
+import io.skep.model.data.SparedVolumes;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.util.ByteString;
@@ -55,7 +55,7 @@ final class DowngradedRoutesTest {
                     proxy,
                     list -> list,
                     create -> create,
-                    _ -> CompletableFuture.completedStage(Set.of())));
+                    _ -> CompletableFuture.completedStage(SparedVolumes.NONE)));
     client = facade.client();
   }
 

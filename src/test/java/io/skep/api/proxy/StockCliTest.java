@@ -9,6 +9,7 @@ import io.skep.api.http.Router;
 import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SwarmInfo;
 import io.skep.api.system.SystemRoutes;
+import io.skep.model.data.SparedVolumes;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,7 +68,7 @@ final class StockCliTest {
         engineProxy,
         list -> list,
         create -> create,
-        _ -> CompletableFuture.completedStage(Set.of()));
+        _ -> CompletableFuture.completedStage(SparedVolumes.NONE));
   }
 
   private static Ran run(String side, String dockerHost, String script) {
