@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** No ordinary command or fault costs a slot its rows unnoticed; and these laws notice defects. */
 @Tag("integration")
@@ -52,6 +54,16 @@ final class CarelessOperatorLawsTest {
   void allLawsHold() {
     assertThat(events(60))
         .contains("VolumeLost", "VolumeGivenUp", "DataMoved", "SecondWritersSeen");
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "85, a disk is lost before the node has reported the first files",
+    "313, a prune comes before the loss that has ended a move is recorded",
+    "849, a task starts on another node after the removal of its service"
+  })
+  void allLawsHoldWhen(long seed, String situation) {
+    assertThat(CarelessStory.run(seed, CarelessStory.steps(seed), _ -> {})).as(situation).isEmpty();
   }
 
   @Test

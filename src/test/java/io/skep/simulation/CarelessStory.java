@@ -1,48 +1,26 @@
 package io.skep.simulation;
 
 import io.skep.agent.csi.VolumeDrivers;
-import io.skep.agent.data.VolumeGate;
-import io.skep.agent.engine.ContainerRequest;
-import io.skep.agent.engine.ContainerView;
-import io.skep.entity.CommandResult;
-import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveCommand;
-import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.model.Feature;
-import io.skep.model.MoveId;
-import io.skep.model.NodeId;
 import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.address.PublishLabels;
-import io.skep.model.data.CopyState;
-import io.skep.model.data.Program;
-import io.skep.model.data.VolumeRecord;
-import io.skep.model.data.VolumeWriter;
-import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.DataPolicy;
-import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.orchestrator.data.CopyRemoval;
 import io.skep.orchestrator.data.DataRepairs;
-import io.skep.orchestrator.move.DataGroup;
-import io.skep.orchestrator.move.MovePlan;
 import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
-import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.testdata.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,9 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -237,6 +213,8 @@ public final class CarelessStory {
     swarm.trace().word("step: " + step);
     Kind kind = KINDS.get(step.service());
     HostDisk host = hosts.get(step.host());
+    DataActs data = new DataActs(swarm, disks, ledger, hosts);
+    EngineActs engine = new EngineActs(swarm, ledger, wasRemoved);
     switch (step.act()) {
       case UPDATE -> deploy(kind, Specs::forced);
       case ROLL_BACK ->
@@ -263,7 +241,7 @@ public final class CarelessStory {
       case REMOVE -> remove(kind);
       case DRAIN -> makeAvailable(host, "drain");
       case ACTIVATE -> makeAvailable(host, "active");
-      case MOVE -> move(kind);
+      case MOVE -> data.move(kind.name());
       case CANCEL_MOVE ->
           swarm.view().shared().moves().newest().stream()
               .limit(1)
@@ -272,9 +250,10 @@ public final class CarelessStory {
                       swarm
                           .users()
                           .move(id, new MoveCommand.AbandonMove("cancelled"), swarm.user()));
-      case PRUNE_AT_SKEP, PRUNE_AT_ENGINE -> prune(host, step.act() == Act.PRUNE_AT_SKEP);
-      case COMPOSE_UP, COMPOSE_UP_AT_ENGINE -> composeUp(host, step.act() == Act.COMPOSE_UP);
-      case COMPOSE_DOWN -> composeDown(host);
+      case PRUNE_AT_SKEP, PRUNE_AT_ENGINE -> engine.prune(host, step.act() == Act.PRUNE_AT_SKEP);
+      case COMPOSE_UP, COMPOSE_UP_AT_ENGINE ->
+          engine.composeUp(host, specs.get("shop_db"), step.act() == Act.COMPOSE_UP);
+      case COMPOSE_DOWN -> EngineActs.composeDown(host);
       case BOOT_WITHOUT_DISK, BOOT_WITH_DISK -> host.boot(step.act() == Act.BOOT_WITH_DISK);
       case REINSTALL -> reinstall(step.host());
       case POWER_OFF -> host.node.powerOff();
@@ -282,10 +261,10 @@ public final class CarelessStory {
       case KILL_TASK -> host.node.crashOne();
       case KILL_DAEMON -> host.node.restartAgent();
       case KILL_LEADER -> swarm.killLeader();
-      case START_EMPTY -> repair(kind, it -> it.startEmpty(null));
-      case RETURN -> repair(kind, it -> it.goBack(1L, null));
-      case ACCEPT -> repair(kind, DataRepairs::accept);
-      case REMOVE_OLD_COPIES -> removeOldCopies();
+      case START_EMPTY -> data.repair(kind.name(), it -> it.startEmpty(null));
+      case RETURN -> data.repair(kind.name(), it -> it.goBack(1L, null));
+      case ACCEPT -> data.repair(kind.name(), DataRepairs::accept);
+      case REMOVE_OLD_COPIES -> data.removeOldCopies();
       case PEACE -> peace();
     }
     KINDS.stream()
@@ -348,144 +327,6 @@ public final class CarelessStory {
                         swarm.user()));
   }
 
-  private Map<NodeId, VolumeSurvey> surveys(List<String> volumes) {
-    Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
-    hosts.stream()
-        .filter(host -> host.node.isReachable())
-        .forEach(host -> surveys.put(host.node.id(), disks.survey(host.node, volumes)));
-    return surveys;
-  }
-
-  private void move(Kind kind) {
-    SwarmView view = swarm.view();
-    NodeId from =
-        DataGroup.nodeOf(view, kind.name(), 1)
-            .filter(id -> disks.reach(id).isPresent())
-            .orElse(null);
-    if (from != null) {
-      MovePlan plan =
-          new MovePlan(
-              view,
-              from,
-              DataGroup.on(view, from).stream()
-                  .filter(it -> it.isNeeded(view) && it.has(kind.name(), 1))
-                  .toList(),
-              null,
-              false);
-      List<MoveSpec.Part> parts =
-          plan.entries(surveys(plan.volumes()), Map.of()).stream()
-              .flatMap(it -> Stream.ofNullable(it.part()))
-              .toList();
-      if (!parts.isEmpty()) {
-        swarm
-            .users()
-            .move(
-                new MoveId(swarm.newId()),
-                new MoveCommand.StartMove(new MoveSpec(plan.host(from), parts, null)),
-                swarm.user());
-      }
-    }
-  }
-
-  /**
-   * Does {@code docker system prune --all --volumes}. People do not type it within the moment in
-   * which a node hears of the command before, so the story waits for that.
-   */
-  private void prune(HostDisk host, boolean throughSkep) {
-    swarm.run(Duration.ofSeconds(throughSkep ? 3 : 0));
-    if (host.node.isOff()) {
-      return;
-    }
-    host.node.engine().containers().stream()
-        .filter(it -> it.phase() != ContainerView.Phase.RUNNING)
-        .forEach(it -> host.remove(it.name()));
-    for (String name : List.copyOf(host.volumes().keySet())) {
-      Set<Long> rows = host.volumes().get(name).rows;
-      if (!throughSkep
-          || host.expected.stream().noneMatch(it -> it.name().equals(name) && it.spared())) {
-        host.removeIfUnused(name);
-      }
-      if (!host.volumes().containsKey(name)) {
-        if (throughSkep && host.node.isReachable()) {
-          ledger.pruned(rows);
-        }
-        // Whoever deletes the volume of a removed service asks for a new beginning. So does one who
-        // deletes it before the host has heard that the service is back.
-        boolean isNeeded =
-            host.expected.stream()
-                .anyMatch(
-                    it -> it.name().equals(name) && (it.spared() || !it.services().isEmpty()));
-        Set<String> removed =
-            ledger.owners(rows).stream()
-                .filter(
-                    it ->
-                        swarm.view().serviceNamed(it).isEmpty()
-                            || (!isNeeded && wasRemoved.contains(it)))
-                .collect(Collectors.toSet());
-        ledger.forgive(rows, removed);
-      }
-    }
-  }
-
-  /** Starts the program of shop_db in a plain container, as Compose would. */
-  private void composeUp(HostDisk host, boolean throughSkep) {
-    String name = (throughSkep ? "" : DataLedger.UNGATED) + "shop-db-1";
-    Map<String, String> labels =
-        Map.of(
-            "com.docker.compose.project",
-            "shop",
-            "com.docker.compose.service",
-            "db",
-            "com.docker.compose.oneoff",
-            "False");
-    ContainerSpec spec =
-        specs.get("shop_db").mounting(Specs.volume("shop_data")).taskTemplate().containerSpec();
-    VolumeGate.Request request =
-        new VolumeGate.Request(
-            new VolumeWriter(name, labels, Program.of(spec)),
-            Map.of("shop_data", true),
-            host.expected);
-    try {
-      if (!host.node.isOff()
-          && host.volumes().containsKey("shop_data")
-          && host.expected.stream().anyMatch(it -> it.name().equals("shop_data"))
-          && (!throughSkep || host.gate.beforeStart(request).isEmpty())) {
-        host.remove(name);
-        host.node
-            .engine()
-            .create(
-                new ContainerRequest(
-                    name,
-                    labels,
-                    spec,
-                    null,
-                    List.of(),
-                    null,
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    false,
-                    List.of(),
-                    PublishLabels.of(Map.of()),
-                    DeviceLabel.NONE,
-                    Map.of()));
-        host.node.engine().start(name);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      host.gate.started(request);
-    }
-  }
-
-  private static void composeDown(HostDisk host) {
-    host.node.running().stream()
-        .map(ContainerView::name)
-        .filter(name -> name.endsWith("shop-db-1"))
-        .forEach(host::remove);
-  }
-
   /** Gives a worker a new disk, and lets it join again under its name. */
   private void reinstall(int number) {
     if (number > 0) {
@@ -493,71 +334,6 @@ public final class CarelessStory {
       old.expelled();
       swarm.users().node(old.id(), new NodeCommand.RemoveNode(true), swarm.user());
       hosts.set(number, join(number));
-    }
-  }
-
-  /** Carries out a plan as the API does. */
-  private void repair(Kind kind, Function<DataRepairs, DataRepairs.Plan> planner) {
-    LocalData data = new LocalData(swarm.view());
-    for (DataEvent planned :
-        data.service(kind.name())
-            .map(it -> planner.apply(new DataRepairs(data, it)).events())
-            .orElse(List.of())) {
-      Optional<DataEvent> event =
-          planned instanceof DataEvent.SlotsReturned it ? restored(it) : Optional.of(planned);
-      if (event.isPresent()
-          && swarm
-                  .users()
-                  .data(swarm.newId(), event.get(), swarm.user())
-                  .toCompletableFuture()
-                  .getNow(null)
-              instanceof CommandResult.Done) {
-        ledger.asked(event.get());
-      }
-    }
-  }
-
-  private Optional<DataEvent> restored(DataEvent.SlotsReturned event) {
-    HostDisk host = disks.reach(event.host().id()).orElse(null);
-    DataEvent.Returned it = event.volumes().getFirst();
-    if (host == null || host.look(it.copy()).files() == CopyState.EMPTY) {
-      return Optional.empty();
-    }
-    if (it.copy().equals(it.volume())) {
-      return Optional.of(event);
-    }
-    if (host.node.engine().users(it.volume()).stream().anyMatch(VolumeSurvey.User::running)) {
-      return Optional.empty();
-    }
-    Optional<String> aside = host.setAside(it.volume(), "replaced-" + swarm.newId());
-    host.put(it.volume(), host.volumes().remove(it.copy()).rows);
-    return Optional.of(
-        new DataEvent.SlotsReturned(
-            event.host(),
-            event.volumes(),
-            aside.map(name -> Map.of(it.volume(), name)).orElse(Map.of())));
-  }
-
-  private void removeOldCopies() {
-    LocalData data = new LocalData(swarm.view());
-    Map<NodeId, VolumeSurvey> surveys =
-        surveys(data.all().stream().map(VolumeRecord::name).distinct().toList());
-    for (CopyRemoval removal : CopyRemoval.of(data, "")) {
-      VolumeRecord copy = removal.copy();
-      HostDisk host = disks.reach(data.node(copy.host())).orElse(null);
-      if (removal.obstacle(surveys).isEmpty()
-          && !removal.isOutOfReach()
-          && host != null
-          && host.node.engine().users(copy.name()).stream().noneMatch(VolumeSurvey.User::running)) {
-        HostDisk.Stored removed = host.volumes().remove(copy.name());
-        Laws.hold(
-            HostDisks.LAST_COPY,
-            removed == null
-                || hosts.stream()
-                    .anyMatch(it -> it.look(copy.mountedName()).files() == CopyState.FILLED),
-            copy);
-        Optional.ofNullable(removed).ifPresent(it -> ledger.pruned(it.rows));
-      }
     }
   }
 

@@ -1,0 +1,124 @@
+package io.skep.simulation;
+
+import io.skep.agent.data.VolumeGate;
+import io.skep.agent.engine.ContainerRequest;
+import io.skep.agent.engine.ContainerView;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.data.Program;
+import io.skep.model.data.SparedVolumes;
+import io.skep.model.data.VolumeWriter;
+import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.container.ContainerSpec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The commands of a {@link CarelessStory} that go to one host's socket.
+ *
+ * @param wasRemoved the services that the story has removed at some time
+ */
+record EngineActs(SimulatedSwarm swarm, DataLedger ledger, Set<String> wasRemoved) {
+  /**
+   * Does {@code docker system prune --all --volumes}. People do not type it within the moment in
+   * which a node hears of the command before, so the story waits for that.
+   */
+  void prune(HostDisk host, boolean throughSkep) {
+    swarm.run(Duration.ofSeconds(throughSkep ? 3 : 0));
+    if (host.node.isOff()) {
+      return;
+    }
+    host.node.engine().containers().stream()
+        .filter(it -> it.phase() != ContainerView.Phase.RUNNING)
+        .forEach(it -> host.remove(it.name()));
+    for (String name : List.copyOf(host.volumes().keySet())) {
+      Set<Long> rows = host.volumes().get(name).rows;
+      if (!throughSkep || !new SparedVolumes(host.expected, true).contains(name)) {
+        host.removeIfUnused(name);
+      }
+      if (!host.volumes().containsKey(name)) {
+        if (throughSkep && host.node.isReachable()) {
+          swarm.trace().word("the prune takes " + name);
+          ledger.pruned(rows);
+        }
+        // Whoever deletes the volume of a removed service asks for a new beginning. So does one who
+        // deletes it before the host has heard that the service is back.
+        boolean isNeeded =
+            host.expected.stream()
+                .anyMatch(
+                    it -> it.name().equals(name) && (it.spared() || !it.services().isEmpty()));
+        Set<String> removed =
+            ledger.owners(rows).stream()
+                .filter(
+                    it ->
+                        swarm.view().serviceNamed(it).isEmpty()
+                            || (!isNeeded && wasRemoved.contains(it)))
+                .collect(Collectors.toSet());
+        ledger.forgive(rows, removed);
+      }
+    }
+  }
+
+  /** Starts the program of shop_db in a plain container, as Compose would. */
+  void composeUp(HostDisk host, Specs database, boolean throughSkep) {
+    String name = (throughSkep ? "" : DataLedger.UNGATED) + "shop-db-1";
+    Map<String, String> labels =
+        Map.of(
+            "com.docker.compose.project",
+            "shop",
+            "com.docker.compose.service",
+            "db",
+            "com.docker.compose.oneoff",
+            "False");
+    ContainerSpec spec =
+        database.mounting(Specs.volume("shop_data")).taskTemplate().containerSpec();
+    VolumeGate.Request request =
+        new VolumeGate.Request(
+            new VolumeWriter(name, labels, Program.of(spec)),
+            Map.of("shop_data", true),
+            host.expected);
+    try {
+      if (!host.node.isOff()
+          && host.volumes().containsKey("shop_data")
+          && host.expected.stream().anyMatch(it -> it.name().equals("shop_data"))
+          && (!throughSkep || host.gate.beforeStart(request).isEmpty())) {
+        host.remove(name);
+        host.node
+            .engine()
+            .create(
+                new ContainerRequest(
+                    name,
+                    labels,
+                    spec,
+                    null,
+                    List.of(),
+                    null,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    false,
+                    List.of(),
+                    PublishLabels.of(Map.of()),
+                    DeviceLabel.NONE,
+                    Map.of()));
+        host.node.engine().start(name);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      host.gate.started(request);
+    }
+  }
+
+  static void composeDown(HostDisk host) {
+    host.node.running().stream()
+        .map(ContainerView::name)
+        .filter(name -> name.endsWith("shop-db-1"))
+        .forEach(host::remove);
+  }
+}
