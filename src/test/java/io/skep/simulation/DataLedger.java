@@ -8,6 +8,7 @@ import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
+import io.skep.model.data.SlotUse;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.TaskState;
@@ -49,6 +50,9 @@ final class DataLedger {
 
   /** The services to which something has happened that may be reported. */
   private final Set<String> harmed = new HashSet<>();
+
+  /** The tasks that a return ends. The operator has given up what they write until then. */
+  private final Set<String> calledBack = new HashSet<>();
 
   private final Set<String> started = new HashSet<>();
   private long rows;
@@ -108,6 +112,7 @@ final class DataLedger {
                     task.slotName());
                 stored.add(++rows);
                 if (task.isRunning()
+                    && !calledBack.contains(container.labels().get(TaskLabels.TASK_ID))
                     && disk.node.isReachable()
                     && swarm.view().service(task.serviceId()).isPresent()) {
                   due.add(rows);
@@ -132,6 +137,18 @@ final class DataLedger {
 
   /** Releases the slots that an operator's decision concerns from their rows so far. */
   void asked(DataEvent event) {
+    if (event instanceof DataEvent.SlotsReturned it) {
+      SlotUse user = it.volumes().getFirst().user();
+      swarm
+          .view()
+          .tasks()
+          .forEach(
+              (id, task) -> {
+                if (task.value().slotName().equals(user.slotName()) && task.value().isRunning()) {
+                  calledBack.add(id.value());
+                }
+              });
+    }
     owed.keySet()
         .removeIf(
             key ->

@@ -3,17 +3,20 @@ package io.skep.simulation;
 import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerView;
+import io.skep.model.ServiceId;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.data.Program;
 import io.skep.model.data.SparedVolumes;
 import io.skep.model.data.VolumeWriter;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.LocalData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -46,21 +49,24 @@ record EngineActs(SimulatedSwarm swarm, DataLedger ledger, Set<String> wasRemove
           ledger.pruned(rows);
         }
         // Whoever deletes the volume of a removed service asks for a new beginning. So does one who
-        // deletes it before the host has heard that the service is back.
-        boolean isNeeded =
-            host.expected.stream()
-                .anyMatch(
-                    it -> it.name().equals(name) && (it.spared() || !it.services().isEmpty()));
+        // deletes it before the host has reported it for the service that is back.
         Set<String> removed =
             ledger.owners(rows).stream()
-                .filter(
-                    it ->
-                        swarm.view().serviceNamed(it).isEmpty()
-                            || (!isNeeded && wasRemoved.contains(it)))
+                .filter(it -> isUnknownTo(host, name, it))
                 .collect(Collectors.toSet());
         ledger.forgive(rows, removed);
       }
     }
+  }
+
+  private boolean isUnknownTo(HostDisk host, String volume, String service) {
+    Optional<ServiceId> id = swarm.view().serviceNamed(service);
+    return id.isEmpty()
+        || (wasRemoved.contains(service)
+            && new LocalData(swarm.view())
+                .find(host.node.id(), volume).stream()
+                    .flatMap(record -> record.users().stream())
+                    .noneMatch(user -> id.get().equals(user.serviceId())));
   }
 
   /** Starts the program of shop_db in a plain container, as Compose would. */
