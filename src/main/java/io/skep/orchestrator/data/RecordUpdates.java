@@ -137,7 +137,10 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
         found.state().isDeleted()
             || !found.state().isLost()
             || (found.state() == CopyState.MISSING && wasNeverSeen);
-    boolean isReported = record.state().isDeleted() && !data.currentUsers(record).isEmpty();
+    boolean isReported =
+        record.state().isDeleted()
+            && record.users().stream()
+                .anyMatch(user -> data.isCurrent(record, user) || user.loss() == SlotUse.Loss.LEFT);
     return isDeleted
         && !isReported
         && !found.inUse()
