@@ -278,14 +278,15 @@ final class VolumeRecordFold {
       case DataEvent.VolumeLost lost ->
           put(record.with(was.with(was.id(), lost.state(), lost.movedTo())));
       case DataEvent.VolumeGivenUp(var _, boolean asked) -> {
+        Loss loss = asked ? Loss.NONE : Loss.STARTED_EMPTY;
         put(
             record
                 .with(was.with("", CopyState.GIVEN_UP, ""))
-                .mapUsers(
-                    user -> data().isCurrent(record, user) ? user.with(Loss.STARTED_EMPTY) : user));
-        if (asked) {
-          data().currentUsers(record).forEach(user -> accept(user.service(), user::sameAs));
-        }
+                .mapUsers(user -> data().isCurrent(record, user) ? user.with(loss) : user));
+        // The volumes that a global service has on other nodes are no copies of this one.
+        data().currentUsers(record).stream()
+            .filter(user -> asked && user.slot() != SlotUse.GLOBAL)
+            .forEach(user -> accept(user.service(), user::sameAs));
       }
       case DataEvent.SecondWritersSeen seen ->
           put(
