@@ -145,12 +145,10 @@ final class VolumeRecordFold {
                 isBack || (had == Loss.ACCEPTED && data().isCurrent(record, user))
                     ? Loss.NONE
                     : had));
-    if (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty()) {
-      // The gate expected nothing here, so what was known of an old copy may be outdated.
-      next = next.with(record.content().with("", CopyState.UNKNOWN, ""));
-    }
-    if (!next.state().needsProtection()) {
-      next = next.with(next.content().with("", CopyState.UNKNOWN, "")); // The task may write now.
+    if (!record.state().needsProtection()
+        || (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty())) {
+      // The gate expected nothing here, and the task may write, so what was known may be outdated.
+      next = next.with(record.content().unseen());
     }
     put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.withAdopted(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
@@ -260,10 +258,9 @@ final class VolumeRecordFold {
     VolumeRecord.Content was = record.content();
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
-        boolean isFormer = seen.state() == CopyState.FILLED && was.formerIds().contains(seen.id());
         // A lost volume that is back mends the loss, unless another one has got files in between.
         Optional<Loss> loss =
-            !isFormer || (was.id().isEmpty() && was.state() != CopyState.GIVEN_UP)
+            seen.state() != CopyState.FILLED || !was.isFormer(seen.id())
                 ? Optional.empty()
                 : Optional.of(was.state().needsProtection() ? Loss.REVERTED : Loss.NONE);
         put(

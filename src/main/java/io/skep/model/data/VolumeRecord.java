@@ -52,13 +52,35 @@ public record VolumeRecord(
       return new Content("", state, "", List.of(), List.of());
     }
 
+    /**
+     * Returns this content without its ID, which comes first among the former ones even if empty.
+     */
+    public Content unseen() {
+      return state == CopyState.UNKNOWN && id.isEmpty()
+          ? this
+          : new Content(
+              "",
+              CopyState.UNKNOWN,
+              "",
+              Stream.concat(Stream.of(id), formerIds.stream()).limit(MAX_FORMER_IDS).toList(),
+              secondWriters);
+    }
+
+    /** Whether an ID is that of a volume which another one has followed, or may have. */
+    public boolean isFormer(String other) {
+      boolean isUnseen = id.isEmpty() && state != CopyState.GIVEN_UP;
+      return !other.isEmpty() && formerIds.indexOf(other) >= (isUnseen ? 1 : 0);
+    }
+
     /** Returns this content with another ID and state. */
     public Content with(String nextId, CopyState nextState, String nextMovedTo) {
       List<String> former =
-          Stream.concat(Stream.of(id), formerIds.stream())
-              .filter(each -> !each.isEmpty() && !each.equals(nextId))
-              .limit(MAX_FORMER_IDS)
-              .toList();
+          nextId.equals(id)
+              ? formerIds
+              : Stream.concat(Stream.of(id), formerIds.stream())
+                  .filter(each -> !each.isEmpty() && !each.equals(nextId))
+                  .limit(MAX_FORMER_IDS)
+                  .toList();
       return new Content(nextId, nextState, nextMovedTo, former, secondWriters);
     }
   }
