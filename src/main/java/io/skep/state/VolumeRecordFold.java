@@ -176,8 +176,15 @@ final class VolumeRecordFold {
       case MoveEvent.DataMoved moved -> {
         DataHost to = LocalData.host(moved.to());
         for (String name : moved.volumes()) {
+          Optional<VolumeRecord> gone =
+              data()
+                  .find(to.id(), name)
+                  .filter(
+                      it -> it.state().needsProtection() && !moved.replaced().containsKey(name));
           setAside(to, name, moved.replaced().get(name));
           data().find(moved.from().id(), name).ifPresent(old -> arrived(old, to));
+          gone.ifPresent(
+              lost -> data().find(to.id(), name).ifPresent(next -> replacedLost(lost, next)));
         }
       }
       case MoveEvent.OldCopyKept kept ->
@@ -213,6 +220,18 @@ final class VolumeRecordFold {
       put(old.on(to).with(VolumeRecord.Content.of(old.state())).withUsers(slots));
     }
     put(withoutLoss(old));
+  }
+
+  /** A move onto a lost copy does not mend the loss of a slot that has left that copy. */
+  private void replacedLost(VolumeRecord lost, VolumeRecord next) {
+    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").unseen();
+    put(
+        next.with(after.with("", next.state(), ""))
+            .mapUsers(
+                user ->
+                    lost.users().stream().anyMatch(it -> it.sameAs(user) && it.loss() == Loss.LEFT)
+                        ? user.with(Loss.STARTED_EMPTY)
+                        : user));
   }
 
   /** The source counts as unseen again, as a move keeps its copy when that may be the last one. */
