@@ -25,7 +25,7 @@ import org.pcollections.HashTreePSet;
 
 /** Turns the records of local volumes into what their nodes are told. */
 public record ExpectedVolumes(LocalData data) {
-  /** Returns the recorded volumes that a task may mount on its node. */
+  /** Returns the volumes that a task may mount on its node. A new one has only one writer too. */
   public List<ExpectedVolume> of(Task task, NodeId node) {
     Stream<String> used =
         data
@@ -35,13 +35,25 @@ public record ExpectedVolumes(LocalData data) {
             .namesByService()
             .getOrDefault(OneOff.ownerName(task.serviceName()), HashTreePSet.empty())
             .stream();
-    return Stream.concat(used, LocalVolumes.withHomes(task.spec()).stream())
+    Map<String, ExpectedVolume> all = new TreeMap<>();
+    ExpectedVolume.Sharing sharing =
+        sharing(
+            data.service(OneOff.ownerName(task.serviceName())).map(Service::spec).stream()
+                .toList());
+    data.view().node(node).stream()
+        .flatMap(
+            it ->
+                LocalVolumes.of(task.spec()).stream()
+                    .map(source -> DataHomes.expanded(source, task, node, it.value())))
+        .forEach(name -> all.put(name, ExpectedVolume.unused(name, sharing)));
+    Stream.concat(
+            used,
+            Stream.concat(all.keySet().stream(), LocalVolumes.withHomes(task.spec()).stream()))
         .distinct()
-        .sorted()
         .flatMap(name -> data.find(node, name).stream())
-        .limit(ExpectedVolume.MAX_PER_NODE)
-        .map(record -> of(record, node))
-        .toList();
+        .toList()
+        .forEach(record -> all.put(record.name(), of(record, node)));
+    return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
   }
 
   /**
@@ -121,15 +133,8 @@ public record ExpectedVolumes(LocalData data) {
                     name ->
                         all.computeIfAbsent(node, _ -> new ArrayList<>())
                             .add(
-                                new ExpectedVolume(
-                                    name,
-                                    "",
-                                    CopyState.EMPTY,
-                                    List.of(),
-                                    true,
-                                    false,
-                                    false,
-                                    ExpectedVolume.Sharing.OPEN))));
+                                ExpectedVolume.unused(name, ExpectedVolume.Sharing.OPEN)
+                                    .sparing())));
     data.view().shared().homes().services().values().stream()
         .flatMap(slots -> slots.values().stream())
         .flatMap(slot -> slot.homes().stream())

@@ -64,7 +64,8 @@ final class CarelessOperatorLawsTest {
     "1809, the copy that a slot has left is pruned and its service is deployed anew",
     "1893, a global service starts empty on one node and has lost rows on another",
     "2158, the old disk is back just after a start on an empty volume",
-    "5140, a slot moves to the node that has lost the copy which it had left"
+    "5140, a slot moves to the node that has lost the copy which it had left",
+    "2505, two tasks of a slot start at once on a new volume"
   })
   void allLawsHoldWhen(long seed, String situation) {
     assertThat(CarelessStory.run(seed, CarelessStory.steps(seed), _ -> {})).as(situation).isEmpty();

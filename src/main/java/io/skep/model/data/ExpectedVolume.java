@@ -41,6 +41,11 @@ public record ExpectedVolume(
     services = List.copyOf(services);
   }
 
+  /** Returns a volume that has no record, as no task has run with it yet. */
+  public static ExpectedVolume unused(String name, Sharing sharing) {
+    return new ExpectedVolume(name, "", CopyState.EMPTY, List.of(), false, false, false, sharing);
+  }
+
   /** Returns the same volume as one that a prune must pass over. */
   public ExpectedVolume sparing() {
     return new ExpectedVolume(name, id, state, services, true, claimed, keepsFiles, sharing);
