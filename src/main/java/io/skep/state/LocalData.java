@@ -155,6 +155,29 @@ public record LocalData(SwarmView view) {
                 .isPresent());
   }
 
+  /** Whether a user is a job, such as a backup, on the volume of a service that is none. */
+  public boolean isGuest(VolumeRecord record, SlotUse user) {
+    return isJob(user) && !record.users().stream().allMatch(this::isJob);
+  }
+
+  private boolean isJob(SlotUse user) {
+    return service(user.service()).filter(it -> it.spec().runsToCompletion()).isPresent();
+  }
+
+  /** Whether a volume is empty, and is the current copy of nothing but jobs. */
+  public boolean isLeftoverOfJobs(VolumeRecord record) {
+    return record.state() == CopyState.EMPTY && currentUsers(record).stream().allMatch(this::isJob);
+  }
+
+  /** Whether a home of a job has files that are no other service's. */
+  public boolean hasFilesOfJobs(SlotData.Home home) {
+    return find(node(home), home.volume())
+        .map(
+            record ->
+                record.state().needsProtection() && record.users().stream().allMatch(this::isJob))
+        .orElse(true);
+  }
+
   /** Whether only global services have used a volume, on a host that has left the swarm. */
   public boolean isOfRemovedHost(VolumeRecord record) {
     return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
@@ -176,7 +199,7 @@ public record LocalData(SwarmView view) {
         .flatMap(name -> named(name).stream())
         .filter(record -> record.state() == CopyState.FILLED || record.state().isLost())
         .flatMap(record -> needing(record).stream())
-        .filter(user -> !service(user.service()).orElseThrow().spec().runsToCompletion())
+        .filter(user -> !isJob(user))
         .flatMap(user -> home(user).stream())
         .forEach(home -> homes.putIfAbsent(node(home), home));
     return List.copyOf(homes.values());

@@ -138,13 +138,11 @@ final class VolumeRecordFold {
             .map(SlotUse::loss)
             .findFirst()
             .orElse(Loss.NONE);
-    boolean isBack = had == Loss.LEFT && data().isCurrent(record, user);
-    VolumeRecord next =
-        record.with(
-            user.with(
-                isBack || (had == Loss.ACCEPTED && data().isCurrent(record, user))
-                    ? Loss.NONE
-                    : had));
+    boolean isCurrent = data().isCurrent(record, user);
+    boolean isBack = had == Loss.LEFT && isCurrent && !earlier.isCurrent(record, user);
+    // A slot that is back has mended its loss only once the node shows the volume that it has left.
+    boolean isMended = had == Loss.ACCEPTED || (isBack && !record.state().needsProtection());
+    VolumeRecord next = record.with(user.with(isCurrent && isMended ? Loss.NONE : had));
     if (!record.state().needsProtection()
         || (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty())) {
       // The gate expected nothing here, and the task may write, so what was known may be outdated.
@@ -162,10 +160,13 @@ final class VolumeRecordFold {
             .equals(data().home(user).map(SlotData.Home::node))) {
       for (VolumeRecord old : data().of(user.service())) {
         if (earlier.isCurrent(old, user) && !data().isCurrent(old, user)) {
+          boolean isMeant = isRepair || data().isGuest(old, user);
           put(
               old.mapUsers(
                   each ->
-                      each.sameAs(user) ? each.with(isRepair ? Loss.ACCEPTED : Loss.LEFT) : each));
+                      each.sameAs(user)
+                          ? each.with(isMeant ? Loss.ACCEPTED : each.loss().afterLeaving())
+                          : each));
         }
       }
     }
@@ -277,18 +278,13 @@ final class VolumeRecordFold {
     VolumeRecord.Content was = record.content();
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
-        // A lost volume that is back mends the loss, unless another one has got files in between.
-        Optional<Loss> loss =
-            seen.state() != CopyState.FILLED || !was.isFormer(seen.id())
-                ? Optional.empty()
-                : Optional.of(was.state().needsProtection() ? Loss.REVERTED : Loss.NONE);
         put(
             record
                 .with(was.with(seen.id(), seen.state(), ""))
                 .mapUsers(
                     user ->
                         data().isCurrent(record, user)
-                            ? rebound(user.with(loss.orElse(user.loss())))
+                            ? rebound(user.with(lossAfter(seen, was, user.loss())))
                             : user));
       }
       case DataEvent.VolumeLost lost ->
@@ -311,6 +307,19 @@ final class VolumeRecordFold {
                       was.id(), was.state(), was.movedTo(), was.formerIds(), seen.containers())));
       case DataEvent.VolumeDropped _ -> forget(record);
     }
+  }
+
+  /** A lost volume that is back mends the loss, unless another one has got files in between. */
+  private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord.Content was, Loss had) {
+    if (had == Loss.LEFT) {
+      return was.lastId().isEmpty() || was.lastId().equals(seen.id())
+          ? Loss.NONE
+          : Loss.STARTED_EMPTY;
+    }
+    if (seen.state() == CopyState.FILLED && was.isFormer(seen.id())) {
+      return was.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
+    }
+    return had;
   }
 
   private SlotUse rebound(SlotUse user) {

@@ -65,7 +65,9 @@ final class CarelessOperatorLawsTest {
     "1893, a global service starts empty on one node and has lost rows on another",
     "2158, the old disk is back just after a start on an empty volume",
     "5140, a slot moves to the node that has lost the copy which it had left",
-    "2505, two tasks of a slot start at once on a new volume"
+    "2505, two tasks of a slot start at once on a new volume",
+    "5943, a slot comes back to a host that was reinstalled",
+    "7272, a slot that was about to start empty goes to another node"
   })
   void allLawsHoldWhen(long seed, String situation) {
     assertThat(CarelessStory.run(seed, CarelessStory.steps(seed), _ -> {})).as(situation).isEmpty();

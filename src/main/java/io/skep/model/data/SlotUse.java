@@ -24,7 +24,12 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     /**
      * An operator has let it go on without this copy, which may have the only rows of their kind.
      */
-    ACCEPTED
+    ACCEPTED;
+
+    /** Returns the loss after a start on another node. An earlier one stays open. */
+    public Loss afterLeaving() {
+      return this == NONE || this == ACCEPTED ? LEFT : this;
+    }
   }
 
   /** Whether both are the same mount of the same slot. */

@@ -66,6 +66,11 @@ public record VolumeRecord(
               secondWriters);
     }
 
+    /** Returns the ID that the volume had when it was last seen; empty if there is none. */
+    public String lastId() {
+      return id.isEmpty() && !formerIds.isEmpty() ? formerIds.getFirst() : id;
+    }
+
     /** Whether an ID is that of a volume which another one has followed, or may have. */
     public boolean isFormer(String other) {
       boolean isUnseen = id.isEmpty() && state != CopyState.GIVEN_UP;
