@@ -96,20 +96,22 @@ record Homing(
   }
 
   private Optional<Choice> withoutMoves(Task task) {
-    return homes(task).stream()
-        .findFirst()
-        .or(() -> NamedHomes.withoutData(view, task))
-        .flatMap(
-            home ->
-                view.service(task.serviceId())
-                    .map(
-                        service ->
-                            choose(
-                                task,
-                                service.value(),
-                                home,
-                                view.dataPolicy(service.value().spec()))))
-        .or(() -> ofJob(task));
+    return ofJob(task)
+        .or(
+            () ->
+                homes(task).stream()
+                    .findFirst()
+                    .or(() -> NamedHomes.withoutData(view, task))
+                    .flatMap(
+                        home ->
+                            view.service(task.serviceId())
+                                .map(
+                                    service ->
+                                        choose(
+                                            task,
+                                            service.value(),
+                                            home,
+                                            view.dataPolicy(service.value().spec())))));
   }
 
   /**
@@ -125,8 +127,9 @@ record Homing(
                     it.spec().runsToCompletion()
                         && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
             .orElse(null);
-    List<Home> homes = job == null ? List.of() : new LocalData(view).homesOfFiles(task.spec());
-    if (job == null || homes.size() != 1) {
+    LocalData data = new LocalData(view);
+    List<Home> homes = job == null ? List.of() : data.homesOfFiles(task.spec());
+    if (job == null || homes.size() != 1 || homes(task).stream().anyMatch(data::hasFilesOfJobs)) {
       return Optional.empty();
     }
     NodeInfo node = host(homes.getFirst());

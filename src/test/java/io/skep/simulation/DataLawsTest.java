@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.automation.Rebalancing;
+import io.skep.diagnosis.verdict.DataFault;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
@@ -237,14 +238,18 @@ final class DataLawsTest extends LawBench {
         swarm
             .commands()
             .cluster(Administrator.initialization("swarm", Release.CURRENT.format()), swarm.user());
-    VolumeRecord record = new LocalData(swarm.view()).of("db").getFirst();
+    report("db", CopyState.FILLED);
+  }
+
+  private void report(String service, CopyState state) {
+    VolumeRecord record = new LocalData(swarm.view()).of(service).getFirst();
     var _ =
         swarm
             .commands()
             .data(
-                "seen",
+                service,
                 new DataEvent.VolumeSeen(
-                    DataEvent.Target.of(record, record.host()), "disk-1", CopyState.FILLED, false),
+                    DataEvent.Target.of(record, record.host()), "disk-1", state, false),
                 swarm.user());
   }
 
@@ -266,6 +271,20 @@ final class DataLawsTest extends LawBench {
     swarm.up(home, true);
     swarm.settle(LONG);
     assertThat(swarm.tasks(backup)).extracting(Task::nodeId).containsOnly(home);
+  }
+
+  @Test
+  void aJobThatHasRunOnAnEmptyNamesakeFollowsTheFiles() {
+    start(DB.mounting(DATA));
+    ServiceId backup = swarm.create(Specs.job("backup", 1, 1).mounting(DATA));
+    swarm.settle(LONG);
+    assertThat(swarm.tasks(backup)).extracting(Task::nodeId).containsOnly(other);
+    reportFiles();
+    report("backup", CopyState.EMPTY);
+    swarm.update(backup, Specs.job("backup", 1, 1).forced().mounting(DATA));
+    swarm.settle(LONG);
+    assertThat(swarm.tasks(backup).getLast().nodeId()).isEqualTo(home);
+    assertThat(DataFault.of(swarm.view(), "backup")).isEmpty();
   }
 
   @Test

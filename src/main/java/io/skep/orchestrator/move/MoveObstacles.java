@@ -72,6 +72,7 @@ final class MoveObstacles {
     LocalData data = new LocalData(view);
     return volumes.stream()
         .flatMap(name -> data.find(node, name).stream())
+        .filter(record -> !data.isLeftoverOfJobs(record))
         .flatMap(
             record ->
                 data.currentUsers(record).stream()
