@@ -13,6 +13,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,8 +53,18 @@ public record ExpectedVolumes(LocalData data) {
         .distinct()
         .flatMap(name -> data.find(node, name).stream())
         .toList()
-        .forEach(record -> all.put(record.name(), of(record, node)));
+        .forEach(record -> all.put(record.name(), ofTask(of(record, node), task)));
     return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
+  }
+
+  /** The task of a removed service still needs its volume, lest it fill an empty one. */
+  private ExpectedVolume ofTask(ExpectedVolume volume, Task task) {
+    ContainerSpec container = task.spec().containerSpec();
+    return container == null || data.view().service(OneOff.owner(task.serviceId())).isPresent()
+        ? volume
+        : volume.neededBy(
+            new ExpectedVolume.Service(
+                OneOff.ownerName(task.serviceName()), Program.of(container)));
   }
 
   /**

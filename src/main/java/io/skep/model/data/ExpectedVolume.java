@@ -46,6 +46,12 @@ public record ExpectedVolume(
     return new ExpectedVolume(name, "", CopyState.EMPTY, List.of(), false, false, false, sharing);
   }
 
+  /** Returns the same volume as one that only this service needs. */
+  public ExpectedVolume neededBy(Service service) {
+    return new ExpectedVolume(
+        name, id, state, List.of(service), spared, claimed, keepsFiles, sharing);
+  }
+
   /** Returns the same volume as one that a prune must pass over. */
   public ExpectedVolume sparing() {
     return new ExpectedVolume(name, id, state, services, true, claimed, keepsFiles, sharing);
