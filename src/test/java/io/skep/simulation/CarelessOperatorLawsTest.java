@@ -68,7 +68,8 @@ final class CarelessOperatorLawsTest {
     "2505, two tasks of a slot start at once on a new volume",
     "5943, a slot comes back to a host that was reinstalled",
     "7272, a slot that was about to start empty goes to another node",
-    "5991, a service is removed while its task waits for its data"
+    "5991, a service is removed while its task waits for its data",
+    "6099, a volume is removed while its move waits for an update"
   })
   void allLawsHoldWhen(long seed, String situation) {
     assertThat(CarelessStory.run(seed, CarelessStory.steps(seed), _ -> {})).as(situation).isEmpty();

@@ -205,13 +205,16 @@ public final class VolumeGate {
     }
   }
 
-  /** Returns what the node has of these volumes, and marks those that are not lost. */
+  /**
+   * Returns what the node has of these volumes, and marks those that are neither lost nor part of a
+   * move.
+   */
   public List<VolumeFinding> check(List<ExpectedVolume> expected) {
     Map<String, List<User>> running = running(expected);
     List<VolumeFinding> findings = new ArrayList<>();
     for (ExpectedVolume volume : expected) {
       try {
-        if (!volume.claimed()) {
+        if (!volume.claimed() || !volume.services().isEmpty()) {
           findings.add(check(volume, running.getOrDefault(volume.name(), List.of())));
         }
       } catch (IOException e) {
@@ -229,7 +232,7 @@ public final class VolumeGate {
       found = disk.look(volume.name());
       lost = lost(volume, found, users);
     }
-    if (lost.isEmpty() && found.exists()) {
+    if (lost.isEmpty() && found.exists() && !volume.claimed()) {
       boolean atRest =
           users.isEmpty() && starting.stream().noneMatch(each -> each.writes(volume.name()));
       boolean sealed =

@@ -72,7 +72,6 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
     }
     Set<VolumeRecord> known = Set.copyOf(asked);
     return findings.stream()
-        .filter(found -> data.view().shared().moves().claiming(node, found.name()).isEmpty())
         .flatMap(
             found ->
                 data
@@ -85,6 +84,11 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
 
   private Optional<DataEvent> next(VolumeRecord record, VolumeFinding found) {
     Target target = Target.of(record, data.host(node));
+    // A move changes the volumes that it claims. Only a loss counts, as tasks wait for its record.
+    if (data.view().shared().moves().claiming(node, record.name()).isPresent()
+        && (!found.state().isLost() || data.needing(record).isEmpty())) {
+      return Optional.empty();
+    }
     if (!found.secondWriters().equals(record.content().secondWriters())) {
       return Optional.of(new DataEvent.SecondWritersSeen(target, found.secondWriters()));
     }
