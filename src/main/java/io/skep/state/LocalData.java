@@ -220,6 +220,20 @@ public record LocalData(SwarmView view) {
         .toList();
   }
 
+  /** Returns the anonymous volumes with files that the slots of a service keep. */
+  public List<VolumeRecord> keptFiles(String service) {
+    return of(service).stream()
+        .filter(record -> record.state() == CopyState.FILLED)
+        .filter(
+            record ->
+                needing(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.service().equals(service)
+                                && user.source().equals(AnonymousVolumes.SOURCE)))
+        .toList();
+  }
+
   /** Returns the current users whose services would miss the volume, at 0 replicas too. */
   public List<SlotUse> needing(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::wants).toList();

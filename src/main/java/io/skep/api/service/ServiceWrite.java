@@ -25,6 +25,7 @@ import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.Decision.Accepted;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -32,6 +33,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.model.spec.validation.StrictFields;
+import io.skep.state.LocalData;
 import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -196,9 +198,14 @@ public record ServiceWrite(
     return ServiceSpecs.stored(ServiceNetworks.resolved(view, sent), name);
   }
 
-  /** The same for an update of a service. */
+  /**
+   * The same for an update. A file that is silent on anonymous volumes gives up none with files.
+   */
   static ServiceSpec stored(SwarmView view, ServiceSpec sent, Service old) {
-    return StrictFields.restored(stored(view, sent, ""), old.spec());
+    ServiceSpec spec = StrictFields.restored(stored(view, sent, ""), old.spec());
+    return source(sent) == Source.DECLARED && !new LocalData(view).keptFiles(old.name()).isEmpty()
+        ? AnonymousVolumes.keptIn(spec, old.spec())
+        : spec;
   }
 
   private static ServiceWrite rollback(
