@@ -45,7 +45,11 @@ record SlotVolumes(Engine engine) {
             .toList();
     for (String target : engine.imageVolumes(TaskWork.image(task), volumesFrom)) {
       if (target.startsWith("/")
-          && mounts.stream().noneMatch(mount -> clean(target).equals(clean(mount.target())))) {
+          && mounts.stream()
+              .noneMatch(
+                  mount ->
+                      AnonymousVolumes.clean(target)
+                          .equals(AnonymousVolumes.clean(mount.target())))) {
         mounts.add(new Mount("volume", null, target, false, null, null, null, null, null, null));
       }
     }
@@ -54,7 +58,7 @@ record SlotVolumes(Engine engine) {
   }
 
   private Mount named(AssignedTask task, Mount mount) {
-    String target = clean(mount.target());
+    String target = AnonymousVolumes.clean(mount.target());
     List<String> adopted =
         AnonymousVolumes.adopted(task.serviceLabels()).stream()
             .filter(each -> each.slot() == task.slot() && each.target().equals(target))
@@ -112,9 +116,5 @@ record SlotVolumes(Engine engine) {
             .filter(volume -> AnonymousVolumes.isOne(volume, task.serviceName()))
             .sorted()
             .toList();
-  }
-
-  private static String clean(@Nullable String path) {
-    return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
   }
 }

@@ -73,6 +73,11 @@ public final class AnonymousVolumes {
     return "%s.%d.%.32s-%s".formatted(service, slot, last, HexFormat.of().formatHex(digest, 0, 8));
   }
 
+  /** Returns the target of a mount in the form by which its volume is known. */
+  public static String clean(@Nullable String path) {
+    return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
+  }
+
   /** Whether a volume is one that a slot of this service keeps, or one without a name. */
   public static boolean isOne(String volume, String service) {
     return volume.matches("[0-9a-f]{64}|" + Pattern.quote(service) + "\\.\\d+\\..*-[0-9a-f]{16}");

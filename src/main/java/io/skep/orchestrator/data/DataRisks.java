@@ -8,6 +8,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateOrder;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.orchestrator.Eligibility;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Names what a spec leaves to chance about its data, for plans and {@code skep doctor}. */
 public final class DataRisks {
@@ -52,6 +54,7 @@ public final class DataRisks {
                             record.name(),
                             record.host().hostname(),
                             record.state().words(record.content().movedTo()))));
+    warnings.addAll(leftAnonymous(view, String.valueOf(spec.name()), spec));
     boolean startsFirst =
         Stream.of(spec.updateConfig(), spec.rollbackConfig())
             .anyMatch(it -> it != null && UpdateOrder.START_FIRST.is(it.order()));
@@ -65,6 +68,52 @@ public final class DataRisks {
                   .formatted(spec.name(), volumes.getFirst()));
     }
     return warnings;
+  }
+
+  /**
+   * Returns a warning for each anonymous volume with files that a service would no longer mount.
+   *
+   * @param next null if the service is removed
+   */
+  public static List<String> leftAnonymous(
+      SwarmView view, String service, @Nullable ServiceSpec next) {
+    return new LocalData(view)
+        .keptFiles(service).stream()
+            .filter(
+                record ->
+                    next == null
+                        || !AnonymousVolumes.areKept(next.labels())
+                        || isCovered(record, next))
+            .map(
+                record ->
+                    "%s leaves the anonymous volume %s behind on %s; it is not deleted"
+                        .formatted(service, record.name(), record.host().hostname()))
+            .toList();
+  }
+
+  /** Whether a spec mounts something with a name at the path of an anonymous volume. */
+  private static boolean isCovered(VolumeRecord record, ServiceSpec spec) {
+    return Optional.ofNullable(spec.taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .orElse(List.of())
+        .stream()
+        .filter(mount -> !mount.lacksName())
+        .map(mount -> AnonymousVolumes.clean(mount.target()))
+        .anyMatch(
+            target ->
+                record.users().stream()
+                    .anyMatch(
+                        user ->
+                            record
+                                    .name()
+                                    .equals(
+                                        AnonymousVolumes.name(
+                                            user.service(), record.owner(), user.slot(), target))
+                                || AnonymousVolumes.adopted(record.owner())
+                                    .contains(
+                                        new AnonymousVolumes.Adopted(
+                                            user.slot(), target, record.name()))));
   }
 
   /**

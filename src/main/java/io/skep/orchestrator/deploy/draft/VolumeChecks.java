@@ -58,6 +58,9 @@ record VolumeChecks(
                 local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
         .distinct()
         .forEach(this::shared);
+    steps.stream()
+        .filter(step -> step.action() == ServiceStep.Action.REMOVE)
+        .forEach(step -> warnings.addAll(DataRisks.leftAnonymous(view, step.name(), null)));
     steps.forEach(this::canaries);
     steps.forEach(this::retargeted);
     steps.stream()
