@@ -170,6 +170,8 @@ final class DataMoveTest {
     swarm.daemon(0).skep(LONG, "data", "move", "--yes", "db").orThrow();
     assertThat(swarm.docker(0).run("run --rm -v data:/d:ro busybox ls /d".split(" ")).err())
         .contains("volume data of db is on carry" + to);
+    assertThat(swarm.docker(0).run("run --rm -v data:/d busybox ls /d".split(" ")).err())
+        .contains("WARNING: volume data of db is on carry" + to);
     soon()
         .untilAsserted(
             () ->

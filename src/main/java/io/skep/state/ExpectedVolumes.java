@@ -121,7 +121,7 @@ public record ExpectedVolumes(LocalData data) {
     return Optional.of(
             new ExpectedVolume(
                 record.name(),
-                "",
+                record.content().id(),
                 CopyState.FILLED,
                 services,
                 false,

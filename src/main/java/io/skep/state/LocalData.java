@@ -220,6 +220,21 @@ public record LocalData(SwarmView view) {
         .toList();
   }
 
+  /** Returns a volume with files for which a service, which is no job, has a task. */
+  public Optional<VolumeRecord> runningWithFiles(String service) {
+    return of(service).stream()
+        .filter(record -> record.state() == CopyState.FILLED)
+        .filter(
+            record ->
+                needing(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.service().equals(service)
+                                && !isJob(user)
+                                && tasks(record, user).anyMatch(Task::isRunning)))
+        .findFirst();
+  }
+
   /** Returns the anonymous volumes with files that the slots of a service keep. */
   public List<VolumeRecord> keptFiles(String service) {
     return of(service).stream()

@@ -204,6 +204,29 @@ final class VolumeGateTest {
     }
   }
 
+  @Test
+  void theHabitsOfComposeAndOfStacksLeaveNoAnonymousVolumeUnnoticed() throws IOException {
+    createWith(
+        "shop_db",
+        "--mount type=volume,dst=/d --label io.skep.volumes.anonymous=keep --label com.docker.stack.namespace=shop");
+    String twin =
+        "create -v /d -l com.docker.compose.project=shop -l com.docker.compose.service=db -l com.docker.compose.oneoff=";
+    assertThat(daemon.docker().run(with(twin + "False")).err())
+        .contains("service shop_db already runs with its data");
+    daemon.docker().ok("rm", daemon.docker().ok(with(twin + "True")).strip());
+    assertThat(skep("plan update --mount-add src=named,dst=/d/ shop_db").orThrow())
+        .contains("leaves the anonymous volume shop_db.1.d-");
+    assertThat(skep("plan update --mount-add src=named,dst=/e shop_db").orThrow())
+        .doesNotContain("leaves the anonymous");
+
+    Path file =
+        Files.writeString(
+            host.folder().resolve("shop.yml"),
+            "{version: '3.8', services: {db: {image: busybox, volumes: [/d], stop_grace_period: 1s, command: [sh, -c, 'echo again >>/d/rows; exec sleep 9999']}}}");
+    docker("stack deploy --resolve-image never -c " + file + " shop");
+    awaitText(() -> rows("shop_db"), "row\nagain");
+  }
+
   private void create(String service, String options) {
     createWith(service, ("--mount src=" + service + ",dst=/d " + options).strip());
   }

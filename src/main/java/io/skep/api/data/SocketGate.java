@@ -17,6 +17,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.RelayedRequests;
 import io.skep.model.UrlText;
+import io.skep.model.data.CopyState;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.SparedVolumes;
 import io.skep.model.data.VolumeRecord;
@@ -29,10 +30,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -110,16 +111,34 @@ public record SocketGate(
                       Boolean::logicalOr));
       mounts.keySet().removeIf(name -> !LocalVolumes.isName(name));
       VolumeWriter container = plain(request.query().text("name"), body);
-      return mounts.isEmpty()
+      requireNoTwin(container);
+      List<String> warnings = new CopyOnWriteArrayList<>();
+      return mounts.isEmpty() && container.composeService().isEmpty()
           ? creation.handle(request)
           : blocking(
                   data -> {
                     List<ExpectedVolume> expected = data.expected();
                     for (String name : mounts.keySet()) {
-                      if (expected.stream().noneMatch(it -> it.name().equals(name))) {
-                        requireNotElsewhere(data, container, name, mounts);
-                      }
+                      elsewhere(data, container, name, mounts).ifPresent(warnings::add);
                     }
+                    // Compose's container stands in for the task, whichever volumes it gets.
+                    expected.stream()
+                        .filter(
+                            it ->
+                                it.services().stream()
+                                    .anyMatch(service -> container.isComposeTwinOf(service.name())))
+                        .forEach(it -> mounts.putIfAbsent(it.name(), true));
+                    expected.stream()
+                        .filter(
+                            it ->
+                                mounts.containsKey(it.name())
+                                    && it.state().isLost()
+                                    && !it.services().isEmpty())
+                        .forEach(
+                            it ->
+                                warnings.add(
+                                    "volume %s has lost its data, and its service takes whatever is written to it now"
+                                        .formatted(it.name())));
                     VolumeGate.Request asked = new VolumeGate.Request(container, mounts, expected);
                     Optional<? extends VolumeGate.Obstacle> obstacle =
                         data.gate().beforeCreate(asked);
@@ -130,63 +149,76 @@ public record SocketGate(
                             .filter(it -> container.isComposeTwinOf(it.other().service()));
                   })
               .thenCompose(obstacle -> passed(obstacle, creation, request))
-              .thenCompose(
-                  created ->
-                      blocking(data -> withWarnings(created, data.expected(), mounts.keySet())));
+              .thenApply(created -> withWarnings(created, warnings));
     };
   }
 
   /**
-   * A restore may fill a lost volume, but a backup of it would be empty; the client prints this.
+   * A restore may fill an empty volume, but a backup of it would be empty; the client prints these.
    */
-  private static ApiResponse withWarnings(
-      ApiResponse created, List<ExpectedVolume> expected, Set<String> mounted) {
-    List<ExpectedVolume> lost =
-        expected.stream()
-            .filter(
-                it ->
-                    mounted.contains(it.name()) && it.state().isLost() && !it.services().isEmpty())
-            .toList();
-    if (lost.isEmpty()
+  private static ApiResponse withWarnings(ApiResponse created, List<String> warnings) {
+    if (warnings.isEmpty()
         || created.status() != 201
         || !(MadeNetwork.tree(created) instanceof ObjectNode answer)) {
       return created;
     }
-    lost.forEach(
-        volume ->
-            answer
-                .withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)
-                .add(
-                    "volume %s has lost its data, and its service takes whatever is written to it now"
-                        .formatted(volume.name())));
+    warnings.forEach(answer.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)::add);
     return ApiResponse.json(201, answer);
   }
 
+  private Optional<LocalData> records() {
+    return lifecycle.manager().map(swarm -> new LocalData(swarm.view().current()));
+  }
+
   /**
-   * Refuses a container that would get an empty volume in place of a service's on another node.
-   * Only a manager knows of those; a worker is told of the volumes that have moved away from it.
+   * Refuses Compose's container beside a task with data on any node, as clients would reach both.
    */
-  private void requireNotElsewhere(
+  private void requireNoTwin(VolumeWriter container) {
+    records()
+        .filter(_ -> !container.shares())
+        .flatMap(data -> container.composeService().flatMap(data::runningWithFiles))
+        .ifPresent(
+            record -> {
+              throw refusal(
+                  "service %s already runs with its data on %s, and a second instance would take some of its writes"
+                      .formatted(
+                          container.composeService().orElseThrow(), record.host().hostname()));
+            });
+  }
+
+  /**
+   * Refuses a container that would get an empty volume in place of a service's on another node, or
+   * returns a warning if it may fill that. Only a manager knows of those; a worker is told of the
+   * volumes that have moved away from it.
+   */
+  private Optional<String> elsewhere(
       NodeData host, VolumeWriter container, String name, Map<String, Boolean> mounts)
       throws IOException {
-    LocalData data =
-        lifecycle.manager().map(swarm -> new LocalData(swarm.view().current())).orElse(null);
-    if (data == null || lifecycle.node().flatMap(id -> data.find(id, name)).isPresent()) {
-      return;
+    LocalData data = records().orElse(null);
+    if (data == null
+        || lifecycle
+            .node()
+            .flatMap(id -> data.find(id, name))
+            .filter(it -> !data.isLeftoverOfJobs(it))
+            .isPresent()
+        || host.files().look(name).files() != CopyState.EMPTY) {
+      return Optional.empty();
     }
     for (VolumeRecord record : data.named(name)) {
       ExpectedVolume volume = new ExpectedVolumes(data).elsewhere(record).orElse(null);
       if (volume != null) {
+        String words =
+            "volume %s of %s is on %s, and this container would get an empty one"
+                .formatted(name, volume.services().getFirst().name(), record.host().hostname());
         if (host.gate()
             .beforeCreate(new VolumeGate.Request(container, mounts, List.of(volume)))
             .isPresent()) {
-          throw refusal(
-              "volume %s of %s is on %s, and this container would get an empty one"
-                  .formatted(name, volume.services().getFirst().name(), record.host().hostname()));
+          throw refusal(words);
         }
-        return;
+        return Optional.of(words.replace("would get", "gets"));
       }
     }
+    return Optional.empty();
   }
 
   /** Wraps the handler of a request that starts the container in its path. */

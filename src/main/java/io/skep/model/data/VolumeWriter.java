@@ -6,6 +6,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.stack.StackSpec;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -38,10 +39,14 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
 
   /** Whether {@code docker compose up} has made it for the file that this service comes from. */
   public boolean isComposeTwinOf(String service) {
-    return service().isEmpty()
-        && label("com.docker.compose.oneoff").equals("False")
-        && service.equals(
-            label("com.docker.compose.project") + "_" + label("com.docker.compose.service"));
+    return composeService().filter(service::equals).isPresent();
+  }
+
+  /** Returns the name that its service has in a stack, if {@code docker compose up} has made it. */
+  public Optional<String> composeService() {
+    return Optional.of(
+            label("com.docker.compose.project") + "_" + label("com.docker.compose.service"))
+        .filter(_ -> service().isEmpty() && label("com.docker.compose.oneoff").equals("False"));
   }
 
   /** Whether its label allows it any volume, whoever else writes to that. */
