@@ -90,7 +90,7 @@ final class Assignment {
             id,
             task.serviceId(),
             task.serviceName(),
-            new LocalData(view).withAdopted(task),
+            new LocalData(view).kept().withAdopted(task),
             task.slot(),
             node,
             networks.local(withDefaults(task.spec(), view.cluster())),

@@ -128,8 +128,10 @@ record Homing(
                         && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
             .orElse(null);
     LocalData data = new LocalData(view);
-    List<Home> homes = job == null ? List.of() : data.homesOfFiles(task.spec());
-    if (job == null || homes.size() != 1 || homes(task).stream().anyMatch(data::hasFilesOfJobs)) {
+    List<Home> homes = job == null ? List.of() : data.users().homesOfFiles(task.spec());
+    if (job == null
+        || homes.size() != 1
+        || homes(task).stream().anyMatch(data.users()::hasFilesOfJobs)) {
       return Optional.empty();
     }
     NodeInfo node = host(homes.getFirst());

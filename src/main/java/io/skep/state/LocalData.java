@@ -7,7 +7,6 @@ import io.skep.model.DataHost;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
-import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
@@ -15,15 +14,12 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
-import io.skep.model.stack.StackSpec;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,6 +30,14 @@ import org.pcollections.PMap;
 public record LocalData(SwarmView view) {
   /** Stands for the service of a user that is known only from a home. */
   public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
+
+  public VolumeUsers users() {
+    return new VolumeUsers(this);
+  }
+
+  public KeptVolumes kept() {
+    return new KeptVolumes(this);
+  }
 
   /** Returns all records, by name and node. */
   public List<VolumeRecord> all() {
@@ -155,29 +159,6 @@ public record LocalData(SwarmView view) {
                 .isPresent());
   }
 
-  /** Whether a user is a job, such as a backup, on the volume of a service that is none. */
-  public boolean isGuest(VolumeRecord record, SlotUse user) {
-    return isJob(user) && !record.users().stream().allMatch(this::isJob);
-  }
-
-  private boolean isJob(SlotUse user) {
-    return service(user.service()).filter(it -> it.spec().runsToCompletion()).isPresent();
-  }
-
-  /** Whether a volume is empty, and is the current copy of nothing but jobs. */
-  public boolean isLeftoverOfJobs(VolumeRecord record) {
-    return record.state() == CopyState.EMPTY && currentUsers(record).stream().allMatch(this::isJob);
-  }
-
-  /** Whether a home of a job has files that are no other service's. */
-  public boolean hasFilesOfJobs(SlotData.Home home) {
-    return find(node(home), home.volume())
-        .map(
-            record ->
-                record.state().needsProtection() && record.users().stream().allMatch(this::isJob))
-        .orElse(true);
-  }
-
   /** Whether only global services have used a volume, on a host that has left the swarm. */
   public boolean isOfRemovedHost(VolumeRecord record) {
     return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
@@ -187,66 +168,6 @@ public record LocalData(SwarmView view) {
   /** Returns the users whose current copy a volume is. Their services may be removed. */
   public List<SlotUse> currentUsers(VolumeRecord record) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();
-  }
-
-  /**
-   * Returns the homes of the slots that need one of a task's named volumes and have had files in
-   * it, one for each node. Jobs do not count, as their files are often only output.
-   */
-  public List<SlotData.Home> homesOfFiles(TaskSpec task) {
-    Map<NodeId, SlotData.Home> homes = new TreeMap<>();
-    Stream.concat(LocalVolumes.of(task).stream(), LocalVolumes.onlyRead(task).stream())
-        .flatMap(name -> named(name).stream())
-        .filter(record -> record.state() == CopyState.FILLED || record.state().isLost())
-        .flatMap(record -> needing(record).stream())
-        .filter(user -> !isJob(user))
-        .flatMap(user -> home(user).stream())
-        .forEach(home -> homes.putIfAbsent(node(home), home));
-    return List.copyOf(homes.values());
-  }
-
-  /** Returns the names of the anonymous volumes that a slot keeps. */
-  public List<String> anonymous(String service, long slot) {
-    return of(service).stream()
-        .filter(
-            record ->
-                currentUsers(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.service().equals(service)
-                                && user.slot() == slot
-                                && user.source().equals(AnonymousVolumes.SOURCE)))
-        .map(VolumeRecord::name)
-        .toList();
-  }
-
-  /** Returns a volume with files for which a service, which is no job, has a task. */
-  public Optional<VolumeRecord> runningWithFiles(String service) {
-    return of(service).stream()
-        .filter(record -> record.state() == CopyState.FILLED)
-        .filter(
-            record ->
-                needing(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.service().equals(service)
-                                && !isJob(user)
-                                && tasks(record, user).anyMatch(Task::isRunning)))
-        .findFirst();
-  }
-
-  /** Returns the anonymous volumes with files that the slots of a service keep. */
-  public List<VolumeRecord> keptFiles(String service) {
-    return of(service).stream()
-        .filter(record -> record.state() == CopyState.FILLED)
-        .filter(
-            record ->
-                needing(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.service().equals(service)
-                                && user.source().equals(AnonymousVolumes.SOURCE)))
-        .toList();
   }
 
   /** Returns the current users whose services would miss the volume, at 0 replicas too. */
@@ -303,79 +224,6 @@ public record LocalData(SwarmView view) {
             .filter(LocalVolumes::isName)
             .orElse(old.mountedName());
     return node.flatMap(id -> find(id, name));
-  }
-
-  /**
-   * Returns the labels of a task's service, with the anonymous volumes that an earlier service of
-   * its name and stack has adopted. The files that are deployed again do not name those.
-   */
-  public Map<String, String> withAdopted(Task task) {
-    Map<String, String> labels = new TreeMap<>(task.serviceLabels());
-    List<AnonymousVolumes.Adopted> adopted =
-        !AnonymousVolumes.KEEP.equals(labels.get(AnonymousVolumes.LABEL))
-            ? List.of()
-            : of(task.serviceName()).stream()
-                .filter(
-                    record ->
-                        Objects.equals(
-                            record.owner().get(StackSpec.NAMESPACE),
-                            labels.get(StackSpec.NAMESPACE)))
-                .flatMap(
-                    record ->
-                        AnonymousVolumes.adopted(record.owner()).stream()
-                            .filter(it -> it.volume().equals(record.name())))
-                .toList();
-    if (adopted.isEmpty()) {
-      return task.serviceLabels();
-    }
-    labels.put(AnonymousVolumes.LABEL, AnonymousVolumes.value(adopted));
-    return labels;
-  }
-
-  /**
-   * Returns the anonymous volumes that are kept under the name of a spec's service and stack, each
-   * with the labels of its owner. One that is known only from a home has a part of its name, and no
-   * labels.
-   */
-  public Map<String, Map<String, String>> inherited(ServiceSpec spec) {
-    String service = String.valueOf(spec.name());
-    List<VolumeRecord> kept =
-        of(service).stream()
-            .filter(
-                record ->
-                    record.users().stream()
-                        .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
-            .toList();
-    Map<String, Map<String, String>> all = new TreeMap<>();
-    kept.stream()
-        .filter(
-            record ->
-                Optional.ofNullable(record.owner().get(StackSpec.NAMESPACE))
-                    .equals(spec.label(StackSpec.NAMESPACE)))
-        .forEach(
-            record ->
-                all.merge(
-                    record.name(),
-                    record.owner(),
-                    (one, other) -> one.equals(other) ? one : common(one, other)));
-    view.shared()
-        .homes()
-        .of(service)
-        .forEach(
-            (slot, data) -> {
-              if (kept.isEmpty()
-                  && data.of(List.of(AnonymousVolumes.SOURCE)).stream()
-                      .anyMatch(home -> !home.isNamed())) {
-                all.put(service + "." + slot + ".*", Map.of());
-              }
-            });
-    return all;
-  }
-
-  private static Map<String, String> common(Map<String, String> one, Map<String, String> other) {
-    Map<String, String> both = new TreeMap<>(one);
-    both.entrySet().retainAll(other.entrySet());
-    return both;
   }
 
   /** Returns the policy of a user's service; the default one if that is removed. */

@@ -148,7 +148,7 @@ final class VolumeRecordFold {
       // The gate expected nothing here, and the task may write, so what was known may be outdated.
       next = next.with(record.content().unseen());
     }
-    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.withAdopted(task)));
+    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.kept().withAdopted(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = isBack && task.isMadeByUpdate();
     if (earlier.home(user).isPresent()
@@ -160,7 +160,7 @@ final class VolumeRecordFold {
             .equals(data().home(user).map(SlotData.Home::node))) {
       for (VolumeRecord old : data().of(user.service())) {
         if (earlier.isCurrent(old, user) && !data().isCurrent(old, user)) {
-          boolean isMeant = isRepair || data().isGuest(old, user);
+          boolean isMeant = isRepair || data().users().isGuest(old, user);
           put(
               old.mapUsers(
                   each ->

@@ -73,7 +73,7 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
   @Override
   public List<String> foreignVolumes(ServiceSpec spec) {
     return new LocalData(view)
-        .inherited(spec).entrySet().stream()
+        .kept().inherited(spec).entrySet().stream()
             .filter(
                 volume ->
                     Stream.of(Verb.CREATE, Verb.UPDATE)

@@ -176,7 +176,7 @@ public record SocketGate(
   private void requireNoTwin(VolumeWriter container) {
     records()
         .filter(_ -> !container.shares())
-        .flatMap(data -> container.composeService().flatMap(data::runningWithFiles))
+        .flatMap(data -> container.composeService().flatMap(data.users()::runningWithFiles))
         .ifPresent(
             record -> {
               throw refusal(
@@ -199,7 +199,7 @@ public record SocketGate(
         || lifecycle
             .node()
             .flatMap(id -> data.find(id, name))
-            .filter(it -> !data.isLeftoverOfJobs(it))
+            .filter(it -> !data.users().isLeftoverOfJobs(it))
             .isPresent()
         || host.files().look(name).files() != CopyState.EMPTY) {
       return Optional.empty();

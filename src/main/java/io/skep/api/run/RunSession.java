@@ -62,7 +62,7 @@ final class RunSession {
           .flatMap(
               it ->
                   new LocalData(task.view())
-                      .anonymous(OneOff.ownerName(it.serviceName()), it.slot()).stream())
+                      .kept().anonymous(OneOff.ownerName(it.serviceName()), it.slot()).stream())
           .forEach(
               volume ->
                   client.notice(

@@ -203,7 +203,8 @@ public record ServiceWrite(
    */
   static ServiceSpec stored(SwarmView view, ServiceSpec sent, Service old) {
     ServiceSpec spec = StrictFields.restored(stored(view, sent, ""), old.spec());
-    return source(sent) == Source.DECLARED && !new LocalData(view).keptFiles(old.name()).isEmpty()
+    return source(sent) == Source.DECLARED
+            && !new LocalData(view).kept().keptFiles(old.name()).isEmpty()
         ? AnonymousVolumes.keptIn(spec, old.spec())
         : spec;
   }

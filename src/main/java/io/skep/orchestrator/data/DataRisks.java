@@ -78,7 +78,7 @@ public final class DataRisks {
   public static List<String> leftAnonymous(
       SwarmView view, String service, @Nullable ServiceSpec next) {
     return new LocalData(view)
-        .keptFiles(service).stream()
+        .kept().keptFiles(service).stream()
             .filter(
                 record ->
                     next == null
@@ -129,7 +129,7 @@ public final class DataRisks {
             <= view.shared().homes().of(String.valueOf(spec.name())).size()) {
       return Optional.empty();
     }
-    List<SlotData.Home> homes = data.homesOfFiles(task);
+    List<SlotData.Home> homes = data.users().homesOfFiles(task);
     return homes.stream()
         .filter(_ -> homes.size() == 1)
         .filter(

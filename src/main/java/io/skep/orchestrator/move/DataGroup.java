@@ -86,7 +86,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         spec.filter(it -> LocalVolumes.withHomes(it).contains(home.source())).isPresent();
     List<String> volumes =
         home.source().equals(AnonymousVolumes.SOURCE)
-            ? new LocalData(view).anonymous(service, slot)
+            ? new LocalData(view).kept().anonymous(service, slot)
             : List.of(home.volume());
     Use first = new Use(service, slot, home.source(), home.volume());
     if (!first.hasPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {

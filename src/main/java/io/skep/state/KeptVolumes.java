@@ -1,0 +1,119 @@
+package io.skep.state;
+
+import io.skep.entity.task.Task;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.StackSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Answers which anonymous volumes the slots of a service keep, from the records. */
+public record KeptVolumes(LocalData data) {
+  /** Returns the names of the anonymous volumes that a slot keeps. */
+  public List<String> anonymous(String service, long slot) {
+    return data.of(service).stream()
+        .filter(
+            record ->
+                data.currentUsers(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.service().equals(service)
+                                && user.slot() == slot
+                                && user.source().equals(AnonymousVolumes.SOURCE)))
+        .map(VolumeRecord::name)
+        .toList();
+  }
+
+  /** Returns the anonymous volumes with files that the slots of a service keep. */
+  public List<VolumeRecord> keptFiles(String service) {
+    return data.of(service).stream()
+        .filter(record -> record.state() == CopyState.FILLED)
+        .filter(
+            record ->
+                data.needing(record).stream()
+                    .anyMatch(
+                        user ->
+                            user.service().equals(service)
+                                && user.source().equals(AnonymousVolumes.SOURCE)))
+        .toList();
+  }
+
+  /**
+   * Returns the labels of a task's service, with the anonymous volumes that an earlier service of
+   * its name and stack has adopted. The files that are deployed again do not name those.
+   */
+  public Map<String, String> withAdopted(Task task) {
+    Map<String, String> labels = new TreeMap<>(task.serviceLabels());
+    List<AnonymousVolumes.Adopted> adopted =
+        !AnonymousVolumes.KEEP.equals(labels.get(AnonymousVolumes.LABEL))
+            ? List.of()
+            : data.of(task.serviceName()).stream()
+                .filter(
+                    record ->
+                        Objects.equals(
+                            record.owner().get(StackSpec.NAMESPACE),
+                            labels.get(StackSpec.NAMESPACE)))
+                .flatMap(
+                    record ->
+                        AnonymousVolumes.adopted(record.owner()).stream()
+                            .filter(it -> it.volume().equals(record.name())))
+                .toList();
+    if (adopted.isEmpty()) {
+      return task.serviceLabels();
+    }
+    labels.put(AnonymousVolumes.LABEL, AnonymousVolumes.value(adopted));
+    return labels;
+  }
+
+  /**
+   * Returns the anonymous volumes that are kept under the name of a spec's service and stack, each
+   * with the labels of its owner. One that is known only from a home has a part of its name, and no
+   * labels.
+   */
+  public Map<String, Map<String, String>> inherited(ServiceSpec spec) {
+    String service = String.valueOf(spec.name());
+    List<VolumeRecord> kept =
+        data.of(service).stream()
+            .filter(
+                record ->
+                    record.users().stream()
+                        .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
+            .toList();
+    Map<String, Map<String, String>> all = new TreeMap<>();
+    kept.stream()
+        .filter(
+            record ->
+                Optional.ofNullable(record.owner().get(StackSpec.NAMESPACE))
+                    .equals(spec.label(StackSpec.NAMESPACE)))
+        .forEach(
+            record ->
+                all.merge(
+                    record.name(),
+                    record.owner(),
+                    (one, other) -> one.equals(other) ? one : common(one, other)));
+    data.view()
+        .shared()
+        .homes()
+        .of(service)
+        .forEach(
+            (slot, data) -> {
+              if (kept.isEmpty()
+                  && data.of(List.of(AnonymousVolumes.SOURCE)).stream()
+                      .anyMatch(home -> !home.isNamed())) {
+                all.put(service + "." + slot + ".*", Map.of());
+              }
+            });
+    return all;
+  }
+
+  private static Map<String, String> common(Map<String, String> one, Map<String, String> other) {
+    Map<String, String> both = new TreeMap<>(one);
+    both.entrySet().retainAll(other.entrySet());
+    return both;
+  }
+}
