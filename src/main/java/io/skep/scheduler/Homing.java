@@ -18,6 +18,7 @@ import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
 import io.skep.state.SwarmView;
+import io.skep.state.VolumeUsers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -115,8 +116,8 @@ record Homing(
   }
 
   /**
-   * A job without data of its own goes to the one node on which a service has its volume, and waits
-   * for that node, so that it does not back up an empty namesake.
+   * A job without data of its own goes to a node on which a service has its volume, and waits for
+   * that node, so that it does not back up an empty namesake.
    */
   private Optional<Choice> ofJob(Task task) {
     Service job =
@@ -127,17 +128,18 @@ record Homing(
                     it.spec().runsToCompletion()
                         && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
             .orElse(null);
-    LocalData data = new LocalData(view);
-    List<Home> homes = job == null ? List.of() : data.users().homesOfFiles(task.spec());
-    if (job == null
-        || homes.size() != 1
-        || homes(task).stream().anyMatch(data.users()::hasFilesOfJobs)) {
+    VolumeUsers users = new LocalData(view).users();
+    if (job == null || homes(task).stream().anyMatch(users::hasFilesOfJobs)) {
       return Optional.empty();
     }
-    NodeInfo node = host(homes.getFirst());
-    return node != null && Pipeline.of(TaskGroup.of(task)).exclusion(node).isPresent()
-        ? Optional.empty()
-        : Optional.of(choose(task, job, homes.getFirst(), new DataPolicy.Never()));
+    return users.homesOfFiles(task.spec()).stream()
+        .filter(
+            home ->
+                Optional.ofNullable(host(home))
+                    .flatMap(Pipeline.of(TaskGroup.of(task))::exclusion)
+                    .isEmpty())
+        .findFirst()
+        .map(home -> choose(task, job, home, new DataPolicy.Never()));
   }
 
   private Choice choose(Task task, Service service, Home home, DataPolicy given) {

@@ -8,10 +8,12 @@ import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Tells the services that keep data in a volume from the jobs that only visit it. */
@@ -42,17 +44,29 @@ public record VolumeUsers(LocalData data) {
 
   /**
    * Returns the homes of the slots that need one of a task's named volumes and have had files in
-   * it, one for each node. Jobs do not count, as their files are often only output.
+   * it, one for each node, lowest slot first. Slots without a task count only if no other has one.
    */
   public List<SlotData.Home> homesOfFiles(TaskSpec task) {
-    Map<NodeId, SlotData.Home> homes = new TreeMap<>();
+    List<SlotUse> all = new ArrayList<>();
+    List<SlotUse> live = new ArrayList<>();
     Stream.concat(LocalVolumes.of(task).stream(), LocalVolumes.onlyRead(task).stream())
         .flatMap(name -> data.named(name).stream())
         .filter(record -> record.state() == CopyState.FILLED || record.state().isLost())
-        .flatMap(record -> data.needing(record).stream())
-        .filter(user -> !isJob(user))
-        .flatMap(user -> data.home(user).stream())
-        .forEach(home -> homes.putIfAbsent(data.node(home), home));
+        .forEach(
+            record ->
+                data.needing(record).stream()
+                    .filter(user -> !isJob(user))
+                    .forEach(
+                        user -> {
+                          all.add(user);
+                          data.tasks(record, user).findAny().ifPresent(_ -> live.add(user));
+                        }));
+    Map<NodeId, SlotData.Home> homes = new LinkedHashMap<>();
+    (live.isEmpty() ? all : live)
+        .stream()
+            .sorted(Comparator.comparingLong(SlotUse::slot))
+            .flatMap(user -> data.home(user).stream())
+            .forEach(home -> homes.putIfAbsent(data.node(home), home));
     return List.copyOf(homes.values());
   }
 

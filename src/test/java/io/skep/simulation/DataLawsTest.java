@@ -242,15 +242,16 @@ final class DataLawsTest extends LawBench {
   }
 
   private void report(String service, CopyState state) {
-    VolumeRecord record = new LocalData(swarm.view()).of(service).getFirst();
-    var _ =
-        swarm
-            .commands()
-            .data(
-                service,
-                new DataEvent.VolumeSeen(
-                    DataEvent.Target.of(record, record.host()), "disk-1", state, false),
-                swarm.user());
+    for (VolumeRecord record : new LocalData(swarm.view()).of(service)) {
+      var _ =
+          swarm
+              .commands()
+              .data(
+                  service + record.host().hostname(),
+                  new DataEvent.VolumeSeen(
+                      DataEvent.Target.of(record, record.host()), "disk-1", state, false),
+                  swarm.user());
+    }
   }
 
   @ParameterizedTest
@@ -285,6 +286,22 @@ final class DataLawsTest extends LawBench {
     swarm.settle(LONG);
     assertThat(swarm.tasks(backup).getLast().nodeId()).isEqualTo(home);
     assertThat(DataFault.of(swarm.view(), "backup")).isEmpty();
+  }
+
+  @Test
+  void aJobDoesNotReadTheVolumeOfAReplicaThatWasScaledAway() {
+    start(DB.mounting(DATA));
+    update(DB.replicas(2).mounting(DATA));
+    update(DB.mounting(DATA));
+    reportFiles();
+    assertThat(new LocalData(swarm.view()).of("db"))
+        .extracting(VolumeRecord::state)
+        .containsExactly(CopyState.FILLED, CopyState.FILLED);
+    ServiceId backup = swarm.create(Specs.job("backup", 1, 1).mounting(DATA));
+    swarm.settle(LONG);
+    assertThat(swarm.tasks(backup))
+        .extracting(Task::nodeId)
+        .containsOnly(running(db).getFirst().nodeId());
   }
 
   @Test
