@@ -64,7 +64,7 @@ final class VolumeGateTest {
             + docker("node ls -q").strip()
             + " --mount src=imported,dst=/d busybox true");
     awaitText(this::listOnDisk, "imported");
-    assertThat(docker("volume prune --all --force"))
+    assertThat(docker("volume prune --all --force").lines())
         .contains("spare")
         .doesNotContain("db", "reset", "imported");
     assertThat(docker("run --rm -v db:/d:ro busybox cat /d/rows")).isEqualTo("row");
@@ -214,15 +214,17 @@ final class VolumeGateTest {
     assertThat(daemon.docker().run(with(twin + "False")).err())
         .contains("service shop_db already runs with its data");
     daemon.docker().ok("rm", daemon.docker().ok(with(twin + "True")).strip());
-    assertThat(skep("plan update --mount-add src=named,dst=/d/ shop_db").orThrow())
-        .contains("leaves the anonymous volume shop_db.1.d-");
-    assertThat(skep("plan update --mount-add src=named,dst=/e shop_db").orThrow())
-        .doesNotContain("leaves the anonymous");
-
-    Path file =
-        Files.writeString(
-            host.folder().resolve("shop.yml"),
-            "{version: '3.8', services: {db: {image: busybox, volumes: [/d], stop_grace_period: 1s, command: [sh, -c, 'echo again >>/d/rows; exec sleep 9999']}}}");
+    String stack =
+        "{version: '3.8', services: {%s: {image: busybox, volumes: [%s], stop_grace_period: 1s, command: [sh, -c, 'echo again >>/d/rows; exec sleep 9999']}}, volumes: {named: {}}}";
+    Path file = host.folder().resolve("shop.yml");
+    for (String slip : List.of(stack.formatted("db", "'named:/d/'"), stack.formatted("pg", "/d"))) {
+      Files.writeString(file, slip);
+      Ran plan = skep("deploy --dry-run --prune -c " + file + " shop");
+      assertThat(plan.out() + plan.err()).contains("leaves the anonymous volume shop_db.1.d-");
+    }
+    Files.writeString(file, stack.formatted("db", "/d"));
+    Ran plan = skep("deploy --dry-run -c " + file + " shop");
+    assertThat(plan.orThrow() + plan.err()).doesNotContain("leaves the anonymous");
     docker("stack deploy --resolve-image never -c " + file + " shop");
     awaitText(() -> rows("shop_db"), "row\nagain");
   }

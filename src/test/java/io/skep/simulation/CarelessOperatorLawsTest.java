@@ -46,9 +46,9 @@ final class CarelessOperatorLawsTest {
               DataLedger.REPORTED,
               Mutation.of(
                   "a slot leaves its data unnoticed",
-                  "state/VolumeRecordFold",
-                  "Loss.ACCEPTED : Loss.LEFT",
-                  "Loss.ACCEPTED : Loss.NONE")));
+                  "model/data/SlotUse",
+                  "? LEFT : this",
+                  "? NONE : this")));
 
   @Test
   void allLawsHold() {

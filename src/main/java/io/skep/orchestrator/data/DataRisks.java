@@ -77,18 +77,17 @@ public final class DataRisks {
    */
   public static List<String> leftAnonymous(
       SwarmView view, String service, @Nullable ServiceSpec next) {
-    return new LocalData(view)
-        .kept().keptFiles(service).stream()
-            .filter(
-                record ->
-                    next == null
-                        || !AnonymousVolumes.areKept(next.labels())
-                        || isCovered(record, next))
-            .map(
-                record ->
-                    "%s leaves the anonymous volume %s behind on %s; it is not deleted"
-                        .formatted(service, record.name(), record.host().hostname()))
-            .toList();
+    LocalData data = new LocalData(view);
+    return data.kept().keptFiles(service).stream()
+        .filter(record -> !isCovered(record, data.service(service).orElseThrow().spec()))
+        .filter(
+            record ->
+                next == null || !AnonymousVolumes.areKept(next.labels()) || isCovered(record, next))
+        .map(
+            record ->
+                "%s leaves the anonymous volume %s behind on %s; it is not deleted"
+                    .formatted(service, record.name(), record.host().hostname()))
+        .toList();
   }
 
   /** Whether a spec mounts something with a name at the path of an anonymous volume. */
