@@ -82,6 +82,18 @@ final class StackVolumesTest {
         .contains("--allow-pending", "skep data start-empty s_db.1");
   }
 
+  @Test
+  void servicesThatComeBackTogetherTakeNoVolumeOverFromEachOther() {
+    String user =
+        "%s: {image: 'web:1', command: [%1$s], volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: [%s]}}}";
+    bench.deploy(user.formatted("db", "node.hostname==n1"));
+    String both = user.formatted("db", "") + "\n" + user.formatted("backup", "node.hostname==n2");
+    bench.deploy(both);
+    bench.remove("db");
+    bench.remove("backup");
+    assertThat(bench.draft(both).problems()).isEmpty();
+  }
+
   /** Leaves out the warning that each single replica with a volume and no label gets. */
   static List<String> others(List<String> warnings) {
     return warnings.stream().filter(each -> !each.contains(STARTS_EMPTY)).toList();

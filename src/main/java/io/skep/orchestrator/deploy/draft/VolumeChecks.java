@@ -6,6 +6,7 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.data.CopyState;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.DataPolicy;
@@ -16,6 +17,7 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.deploy.Holdings;
+import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.util.Arrays;
 import java.util.List;
@@ -129,9 +131,19 @@ record VolumeChecks(
     }
   }
 
-  /** Checks a volume whose last writer is a service that has given it up before. */
+  /**
+   * Checks a volume whose last writer is a service that has given it up, and does not come back.
+   */
   private void inherited(String volume, ServiceStep taker) {
     view.shared().homes().services().keySet().stream()
+        .filter(
+            name ->
+                steps.stream()
+                    .noneMatch(
+                        step ->
+                            step.name().equals(name)
+                                && !name.equals(taker.name())
+                                && local(step.to()).contains(volume)))
         .flatMap(name -> homes(name, volume).map(home -> Map.entry(home.writer(), name)))
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
@@ -221,7 +233,13 @@ record VolumeChecks(
   private Stream<SlotData.Home> homes(String service, String volume) {
     return view.shared().homes().of(service).values().stream()
         .flatMap(slot -> slot.of(List.of(volume)).stream())
-        .filter(home -> view.node(home.node()).isPresent());
+        .filter(home -> view.node(home.node()).isPresent())
+        .filter(
+            home ->
+                new LocalData(view)
+                    .find(home.node(), home.volume())
+                    .filter(it -> it.state() == CopyState.EMPTY)
+                    .isEmpty());
   }
 
   private Set<NodeId> eligible(ServiceSpec spec) {
