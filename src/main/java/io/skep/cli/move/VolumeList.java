@@ -74,12 +74,15 @@ final class VolumeList implements Runnable {
     return list.valueStream().map(text).distinct().collect(Collectors.joining(", "));
   }
 
-  /** Returns a copy with its node, and with its size if that is known. */
+  /** Returns a copy with its node, and with its size or the reason why it has none. */
   static String copy(JsonNode copy) {
+    String state = copy.path("state").asText("unknown");
     return copy.path("name").asText()
         + " on "
         + node(copy)
-        + (copy.has("bytes") ? " (" + size(copy) + ")" : "");
+        + (copy.has("bytes")
+            ? " (" + size(copy) + ")"
+            : state.matches("filled|unknown") ? "" : " (" + state + ")");
   }
 
   private static String node(JsonNode copy) {

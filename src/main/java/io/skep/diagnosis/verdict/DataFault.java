@@ -91,7 +91,7 @@ public record DataFault(
               "%s has lost its data: %s was lost, and it has started with an empty one"
                   .formatted(user.slotName(), volume);
           case REVERTED ->
-              "%s has lost recent data: an earlier %s is back, and hides the one that it has used since"
+              "%s has lost recent data: an earlier %s is back, and hides the one that it has used since, which shows when the disk is unmounted"
                   .formatted(user.slotName(), volume);
         };
     String accept = "skep data accept " + user.service() + "  # goes on without those data";
@@ -129,7 +129,10 @@ public record DataFault(
     }
     Optional<Instant> end =
         RecordUpdates.givenUpAt(data, record, Instant.MIN)
-            .filter(_ -> !record.state().isDeleted() || goBack(data, user).findAny().isPresent());
+            .filter(
+                _ ->
+                    !record.state().isDeleted()
+                        || !DataRepairs.olderCopies(data, user.service(), user.slot()).isEmpty());
     end.ifPresent(_ -> next.add(stopCountdown(user.service())));
     return new DataFault(
         MISSING,
@@ -144,6 +147,8 @@ public record DataFault(
 
   private static Stream<String> goBack(LocalData data, SlotUse user) {
     return DataRepairs.olderCopies(data, user.service(), user.slot()).stream()
+        .filter(_ -> user.loss() != SlotUse.Loss.REVERTED) // No older copy has the recent data.
+        .filter(copy -> data.view().node(data.node(copy.host())).isPresent())
         .limit(1)
         .map(_ -> "skep data return " + user.slotName() + "  # goes back to an older copy");
   }

@@ -103,11 +103,15 @@ public record DataRepairs(LocalData data, Service service) {
       if (record.state().isLost()) {
         events.add(new DataEvent.VolumeGivenUp(DataEvent.Target.of(record, record.host()), true));
         effects.add(
-            "%s starts with an empty volume %s on %s. The one with its data %s."
+            "%s starts with an empty volume %s on %s%s. The one with its data %s."
                 .formatted(
                     names(data.needing(record)),
                     record.name(),
                     record.host().hostname(),
+                    data.needing(record).stream()
+                            .allMatch(user -> data.tasks(record, user).findAny().isEmpty())
+                        ? " when it next has a task"
+                        : "",
                     record.state().words(record.content().movedTo())));
       }
     }
