@@ -305,6 +305,28 @@ final class DataLawsTest extends LawBench {
   }
 
   @Test
+  void thePlanSaysThatAFreshStartWouldGetTheDataOfAFormerReplica() {
+    start(DB.mounting(DATA));
+    update(DB.replicas(2).mounting(DATA));
+    update(DB.mounting(DATA));
+    reportFiles();
+    swarm.remove(db);
+    swarm.settle(LONG);
+    assertThat(DataRisks.warnings(swarm.view(), DB.mounting(DATA)))
+        .noneMatch(it -> it.contains("former replica"));
+    VolumeRecord first = new LocalData(swarm.view()).find(home, "data").orElseThrow();
+    var _ =
+        swarm
+            .commands()
+            .data(
+                "gone",
+                new DataEvent.VolumeDropped(DataEvent.Target.of(first, first.host())),
+                swarm.user());
+    assertThat(DataRisks.warnings(swarm.view(), DB.mounting(DATA)))
+        .anyMatch(it -> it.contains("its former replica 2, in volume data on n2"));
+  }
+
+  @Test
   void aFurtherReplicaOrReaderIsWarnedOfAnEmptyNamesake() {
     start(DB.mounting(DATA));
     reportFiles();

@@ -14,7 +14,10 @@ import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,7 @@ public final class DataRisks {
                             record.host().hostname(),
                             record.state().words(record.content().movedTo()))));
     warnings.addAll(leftAnonymous(view, String.valueOf(spec.name()), spec));
+    warnings.addAll(formerSlots(data, spec));
     boolean startsFirst =
         Stream.of(spec.updateConfig(), spec.rollbackConfig())
             .anyMatch(it -> it != null && UpdateOrder.START_FIRST.is(it.order()));
@@ -68,6 +72,30 @@ public final class DataRisks {
                   .formatted(spec.name(), volumes.getFirst()));
     }
     return warnings;
+  }
+
+  /** A new service prefers slots that have data, even those that were scaled away long ago. */
+  private static List<String> formerSlots(LocalData data, ServiceSpec spec) {
+    String name = String.valueOf(spec.name());
+    long replicas = spec.replicas().orElse(0L);
+    Map<Long, SlotData> slots = new TreeMap<>(data.view().shared().homes().of(name));
+    if (data.service(name).isPresent()
+        || DataPolicy.of(spec) instanceof DataPolicy.Freely
+        || LongStream.rangeClosed(1, replicas).allMatch(slots::containsKey)) {
+      return List.of();
+    }
+    return slots.entrySet().stream()
+        .filter(slot -> slot.getKey() > replicas)
+        .flatMap(
+            slot ->
+                slot.getValue().of(volumes(data.view(), spec)).stream()
+                    .limit(1)
+                    .map(
+                        home ->
+                            "%s may start with the data of its former replica %d, in volume %s on %s; remove that volume to start afresh"
+                                .formatted(name, slot.getKey(), home.volume(), home.hostname())))
+        .limit(replicas)
+        .toList();
   }
 
   /**
