@@ -149,7 +149,13 @@ final class VolumeGateTest {
 
     // Without the label, the files of a database make the old task stop first.
     String old = docker("ps -q --filter name=^one.1").strip();
-    docker("service update --force --label-rm io.skep.data.move --update-monitor 1s one");
+    Ran updated =
+        daemon
+            .docker()
+            .run(
+                words(
+                    "service update --force --label-rm io.skep.data.move --update-monitor 1s one"));
+    assertThat(updated.orThrow() + updated.err()).contains("one would start with an empty volume");
     assertThat(time(docker("ps -q --filter name=^one.1").strip(), "StartedAt"))
         .isAfter(time(old, "FinishedAt"));
   }

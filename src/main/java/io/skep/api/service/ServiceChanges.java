@@ -29,6 +29,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.orchestrator.data.DataRisks;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,10 @@ public final class ServiceChanges {
     }
     if (write.command() instanceof UpdateService update) {
       var notices = new ArrayList<>(aboutLogin);
-      notices.addAll(AutomationNotices.of(Objects.requireNonNull(write.old()), update));
+      Service old = Objects.requireNonNull(write.old());
+      notices.addAll(AutomationNotices.of(old, update));
+      DataRisks.noLongerWaits(swarm.view().current(), old.spec(), update.spec())
+          .ifPresent(notices::add);
       return ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, update.spec(), notices)));
     }
     return updated();

@@ -39,6 +39,15 @@ public final class DataRisks {
         .formatted(services, DataPolicy.text(view.defaultDataPolicy()), DataPolicy.LABEL);
   }
 
+  /**
+   * Returns a warning if an update has left a service that always waited for its data to a default.
+   */
+  public static Optional<String> noLongerWaits(SwarmView view, ServiceSpec old, ServiceSpec next) {
+    return view.dataPolicy(old) instanceof DataPolicy.Never && wouldStartEmpty(view, next)
+        ? Optional.of(startsEmpty(view, String.valueOf(next.name())))
+        : Optional.empty();
+  }
+
   /** Returns the warnings of a plan that creates a service or changes it. */
   public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
