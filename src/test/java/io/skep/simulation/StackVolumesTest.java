@@ -87,10 +87,13 @@ final class StackVolumesTest {
     String user =
         "%s: {image: 'web:1', command: [%1$s], volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: [%s]}}}";
     bench.deploy(user.formatted("db", "node.hostname==n1"));
-    String both = user.formatted("db", "") + "\n" + user.formatted("backup", "node.hostname==n2");
-    bench.deploy(both);
     bench.remove("db");
+    bench.swarm.run(Duration.ofSeconds(30));
+    String backup = user.formatted("backup", "node.hostname==n2");
+    bench.deploy(backup.replace("deploy: {", "deploy: {labels: {io.skep.data.move: freely}, "));
     bench.remove("backup");
+    bench.swarm.run(Duration.ofSeconds(30));
+    String both = user.formatted("db", "") + "\n" + backup;
     assertThat(bench.draft(both).problems()).isEmpty();
   }
 
