@@ -299,6 +299,15 @@ public final class CarelessStory {
 
   private void remove(Kind kind) {
     wasRemoved.add(kind.name());
+    // Deleting a volume and removing its service at once is a new beginning in either order.
+    LocalData data = new LocalData(swarm.view());
+    for (HostDisk host : hosts) {
+      host.pruned.forEach(
+          (name, rows) ->
+              data.find(host.node.id(), name)
+                  .filter(it -> !it.state().isLost() && !host.volumes().containsKey(name))
+                  .ifPresent(_ -> ledger.forgive(rows, Set.of(kind.name()))));
+    }
     swarm
         .view()
         .serviceNamed(kind.name())

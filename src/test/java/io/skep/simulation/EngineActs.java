@@ -55,6 +55,7 @@ record EngineActs(SimulatedSwarm swarm, DataLedger ledger, Set<String> wasRemove
                 .filter(it -> isUnknownTo(host, name, it))
                 .collect(Collectors.toSet());
         ledger.forgive(rows, removed);
+        host.pruned.put(name, rows);
       }
     }
   }

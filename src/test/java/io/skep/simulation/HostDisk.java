@@ -47,6 +47,9 @@ final class HostDisk implements VolumeStore, VolumeDisk {
   /** What the leader has last said of the host's volumes. */
   List<ExpectedVolume> expected = List.of();
 
+  /** The rows of the volumes that prunes have taken, by name. */
+  final Map<String, Set<Long>> pruned = new HashMap<>();
+
   private final Supplier<String> ids;
   private final Mounted dataDisk;
   private final Mounted rootDisk;
