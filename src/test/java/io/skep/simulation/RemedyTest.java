@@ -90,6 +90,32 @@ final class RemedyTest {
     assertThat(story.next().getLast()).startsWith("docker service update --limit-memory 32M web");
   }
 
+  @ParameterizedTest
+  @CsvSource({"REMOVED, false", "ENGINE_STOPPED, false", "KILLED, false", "UNHEALTHY, true"})
+  void aRollbackIsOfferedOnlyIfTheProgramMayBeAtFault(Ending.Kind kind, boolean isOffered) {
+    for (String image : List.of("web:1", "web:2")) {
+      deploy(web(image).restart("none", Duration.ZERO, 0, Duration.ZERO).build());
+    }
+    TaskId task =
+        swarm.view().tasksOf(WEB).stream()
+            .filter(id -> swarm.view().task(id).orElseThrow().value().isRunning())
+            .findFirst()
+            .orElseThrow();
+    TaskStatus ended =
+        new TaskStatus(
+            swarm.clock().instant(),
+            TaskState.FAILED,
+            "started",
+            "ended",
+            null,
+            null,
+            Ending.of(kind));
+    MemoryLog log = log();
+    log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(ended)));
+    List<String> next = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web").next();
+    assertThat(next.contains("skep rollback web --revision 1")).as("%s", next).isEqualTo(isOffered);
+  }
+
   @Test
   void aContainerThatEndedWithItsEngineNamesTheHost() {
     deploy(pinned().build());

@@ -27,6 +27,7 @@ record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
 
   static FailureRemedies of(SwarmView view, Task task, Service service) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
+    Ending ending = task.status().ending();
     if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
       // No registry has it, and earlier builds were on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
@@ -43,7 +44,8 @@ record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
             () ->
                 new FailureRemedies(
                     fixes(view, task, error),
-                    PullFailure.of(error).orElse(null) != PullFailure.LOGIN_REFUSED));
+                    PullFailure.of(error).orElse(null) != PullFailure.LOGIN_REFUSED
+                        && (ending == null || !ending.cameFromOutside())));
   }
 
   private static List<String> fixes(SwarmView view, Task task, String error) {
