@@ -232,6 +232,19 @@ final class DataLawsTest extends LawBench {
     assertThat(running(db)).isEmpty();
   }
 
+  @Test
+  void theOfferOfAReturnSaysWhatPreventsIt() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    swarm.availability(home, "drain");
+    runsOn(other);
+    String offer = "skep data return db.1  # goes back to an older copy";
+    assertThat(DataFault.of(swarm.view(), "db").getFirst().next().getLast())
+        .isEqualTo(offer + ", but at present db.1 cannot return to n1: it is not ready and active");
+    swarm.availability(home, "active");
+    assertThat(DataFault.of(swarm.view(), "db").getFirst().next()).last().isEqualTo(offer);
+  }
+
   /** Records that the node has found files in the volume of the database. */
   private void reportFiles() {
     var _ =

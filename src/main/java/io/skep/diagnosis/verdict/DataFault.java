@@ -150,7 +150,12 @@ public record DataFault(
         .filter(_ -> user.loss() != SlotUse.Loss.REVERTED) // No older copy has the recent data.
         .filter(copy -> data.view().node(data.node(copy.host())).isPresent())
         .limit(1)
-        .map(_ -> "skep data return " + user.slotName() + "  # goes back to an older copy");
+        .flatMap(_ -> data.service(user.service()).stream())
+        .map(service -> new DataRepairs(data, service).goBack(user.slot(), null).refusal())
+        .map(refusal -> refusal.isEmpty() ? "" : ", but at present " + refusal)
+        .map(
+            note ->
+                "skep data return " + user.slotName() + "  # goes back to an older copy" + note);
   }
 
   /** Returns the command that lets a waiting slot start without its data. */
