@@ -233,6 +233,10 @@ final class VolumeGateTest {
     assertThat(plan.orThrow() + plan.err()).doesNotContain("leaves the anonymous");
     docker("stack deploy --resolve-image never -c " + file + " shop");
     awaitText(() -> rows("shop_db"), "row\nagain");
+    Ran covered =
+        daemon.docker().run(words("service update -d --mount-add src=named,dst=/d shop_db"));
+    assertThat(covered.orThrow() + covered.err())
+        .contains("leaves the anonymous volume shop_db.1.d-");
   }
 
   private void create(String service, String options) {

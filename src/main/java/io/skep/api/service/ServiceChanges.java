@@ -135,15 +135,16 @@ public final class ServiceChanges {
     if (request.isDryRun()) {
       return DryRun.of(swarm, write.id(), write.command(), request);
     }
+    SwarmView before = swarm.view().current();
     return swarm
         .commands()
         .service(write.id(), write.command(), ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
-        .thenApply(_ -> response(swarm, write, aboutLogin));
+        .thenApply(_ -> response(swarm, before, write, aboutLogin));
   }
 
   private static ApiResponse response(
-      ActiveSwarm swarm, ServiceWrite write, List<String> aboutLogin) {
+      ActiveSwarm swarm, SwarmView before, ServiceWrite write, List<String> aboutLogin) {
     if (write.command() instanceof CreateService create) {
       var warnings = ServiceWarnings.of(swarm, create.spec(), AutomationNotices.of(create.spec()));
       return ApiResponse.json(201, new Created(write.id().value(), warnings));
@@ -152,8 +153,7 @@ public final class ServiceChanges {
       var notices = new ArrayList<>(aboutLogin);
       Service old = Objects.requireNonNull(write.old());
       notices.addAll(AutomationNotices.of(old, update));
-      DataRisks.noLongerWaits(swarm.view().current(), old.spec(), update.spec())
-          .ifPresent(notices::add);
+      notices.addAll(DataRisks.ofUpdate(before, old.spec(), update.spec()));
       return ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, update.spec(), notices)));
     }
     return updated();

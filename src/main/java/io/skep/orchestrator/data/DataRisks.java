@@ -40,12 +40,18 @@ public final class DataRisks {
   }
 
   /**
-   * Returns a warning if an update has left a service that always waited for its data to a default.
+   * Returns the warnings of an update that was sent without a plan: it leaves an anonymous volume
+   * behind, or leaves a service that always waited for its data to a default.
+   *
+   * @param view the swarm before the update
    */
-  public static Optional<String> noLongerWaits(SwarmView view, ServiceSpec old, ServiceSpec next) {
-    return view.dataPolicy(old) instanceof DataPolicy.Never && wouldStartEmpty(view, next)
-        ? Optional.of(startsEmpty(view, String.valueOf(next.name())))
-        : Optional.empty();
+  public static List<String> ofUpdate(SwarmView view, ServiceSpec old, ServiceSpec next) {
+    String name = String.valueOf(next.name());
+    List<String> warnings = new ArrayList<>(leftAnonymous(view, name, next));
+    if (view.dataPolicy(old) instanceof DataPolicy.Never && wouldStartEmpty(view, next)) {
+      warnings.add(startsEmpty(view, name));
+    }
+    return warnings;
   }
 
   /** Returns the warnings of a plan that creates a service or changes it. */
