@@ -17,8 +17,8 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
+import io.skep.state.RecordUsers;
 import io.skep.state.SwarmView;
-import io.skep.state.VolumeUsers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -128,7 +128,7 @@ record Homing(
                     it.spec().runsToCompletion()
                         && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
             .orElse(null);
-    VolumeUsers users = new LocalData(view).users();
+    RecordUsers users = new LocalData(view).users();
     if (job == null || homes(task).stream().anyMatch(users::hasFilesOfJobs)) {
       return Optional.empty();
     }

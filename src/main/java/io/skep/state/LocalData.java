@@ -31,8 +31,8 @@ public record LocalData(SwarmView view) {
   /** Stands for the service of a user that is known only from a home. */
   public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
 
-  public VolumeUsers users() {
-    return new VolumeUsers(this);
+  public RecordUsers users() {
+    return new RecordUsers(this);
   }
 
   public KeptVolumes kept() {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Tells the services that keep data in a volume from the jobs that only visit it. */
-public record VolumeUsers(LocalData data) {
+public record RecordUsers(LocalData data) {
   /** Whether a user is a job, such as a backup, on the volume of a service that is none. */
   public boolean isGuest(VolumeRecord record, SlotUse user) {
     return isJob(user) && !record.users().stream().allMatch(this::isJob);
