@@ -10,6 +10,7 @@ import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.DrainProgress.Departure;
 import io.skep.orchestrator.DrainProgress.Phase;
+import io.skep.state.LocalData;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -122,7 +123,7 @@ final class Departures {
           next.task().desired() == TaskState.COMPLETE
               || next.hasEnded()
               || new DrainPace(context()).isProven(next);
-      return new Standing(proven ? Phase.MOVED : Phase.STARTING, "");
+      return new Standing(proven ? Phase.MOVED : Phase.STARTING, leftBehind(task));
     }
     if (next != null && next.isUnplaceable() && staysWithData(task)) {
       return new Standing(
@@ -138,6 +139,23 @@ final class Departures {
     return drain.isOver(now) && now.isAfter(next.task().createdAt().plus(DrainDeadline.DEFAULT))
         ? new Standing(Phase.UNREPLACED, "its replacement is still " + next.task().state())
         : new Standing(Phase.STARTING, "");
+  }
+
+  /** Names the volume that a task's slot has left on the node; empty if there is none. */
+  private String leftBehind(SlotTask task) {
+    LocalData data = new LocalData(view);
+    String name = task.task().serviceName();
+    return data.of(name).stream()
+        .filter(record -> data.node(record.host()).equals(node))
+        .filter(
+            record ->
+                data.users()
+                    .whoLeft(record)
+                    .anyMatch(
+                        user -> user.service().equals(name) && user.slot() == task.task().slot()))
+        .map(record -> "its data stay behind in volume " + record.name())
+        .findFirst()
+        .orElse("");
   }
 
   private boolean staysWithData(SlotTask task) {

@@ -27,6 +27,12 @@ public record RecordUsers(LocalData data) {
     return data.service(user.service()).filter(it -> it.spec().runsToCompletion()).isPresent();
   }
 
+  /** Returns the users that run without a volume, unless somebody has accepted that. */
+  public Stream<SlotUse> whoLeft(VolumeRecord record) {
+    return record.users().stream()
+        .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasOpenLoss(record, user));
+  }
+
   /** Whether a volume is empty, and is the current copy of nothing but jobs. */
   public boolean isLeftoverOfJobs(VolumeRecord record) {
     return record.state() == CopyState.EMPTY

@@ -31,9 +31,11 @@ import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DrainForecast;
+import io.skep.orchestrator.DrainProgress;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.data.DataRisks;
+import io.skep.orchestrator.move.DataGroup;
 import io.skep.state.LocalData;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
@@ -243,6 +245,23 @@ final class DataLawsTest extends LawBench {
         .isEqualTo(offer + ", but at present db.1 cannot return to n1: it is not ready and active");
     swarm.availability(home, "active");
     assertThat(DataFault.of(swarm.view(), "db").getFirst().next()).last().isEqualTo(offer);
+  }
+
+  @Test
+  void aDrainNamesTheDataThatASlotHasLeftOnTheNodeUntilThatIsAccepted() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    swarm.availability(home, "drain");
+    runsOn(other);
+    assertThat(DrainProgress.of(swarm.view(), home, swarm.clock().instant()).orElseThrow().tasks())
+        .extracting(DrainProgress.Departure::reason)
+        .containsOnlyOnce("its data stay behind in volume data");
+    assertThat(DataGroup.neededOn(swarm.view(), home))
+        .singleElement()
+        .matches(
+            group -> group.obstacle().startsWith("it has started elsewhere without volume data"));
+    var _ = swarm.commands().data("accepted", new DataEvent.LossAccepted("db"), swarm.user());
+    assertThat(DataGroup.neededOn(swarm.view(), home)).isEmpty();
   }
 
   /** Records that the node has found files in the volume of the database. */

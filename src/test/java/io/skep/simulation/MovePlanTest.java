@@ -50,9 +50,7 @@ final class MovePlanTest extends LawBench {
   /** Each volume of the old node has one GiB. */
   private List<String> plan() {
     SwarmView view = swarm.view();
-    List<DataGroup> groups =
-        DataGroup.on(view, from).stream().filter(it -> it.isNeeded(view)).toList();
-    MovePlan plan = new MovePlan(view, from, groups, null, leavesPaths);
+    MovePlan plan = new MovePlan(view, from, DataGroup.neededOn(view, from), null, leavesPaths);
     Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
     for (NodeId node : Stream.concat(Stream.of(from), plan.candidates().stream()).toList()) {
       Map<String, List<VolumeSurvey.User>> has = present.getOrDefault(node, Map.of());

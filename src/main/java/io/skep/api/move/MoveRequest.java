@@ -13,7 +13,6 @@ import io.skep.orchestrator.move.DataGroup;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -76,14 +75,16 @@ record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullabl
 
   /** Returns the groups of a node that are meant. */
   List<DataGroup> groups(SwarmView view, NodeId node) {
-    Optional<Map.Entry<String, Long>> found =
-        Optional.of(slot).filter(it -> !it.isEmpty()).map(_ -> find(view));
+    if (slot.isEmpty()) {
+      return DataGroup.neededOn(view, node);
+    }
+    Map.Entry<String, Long> found = find(view);
     List<DataGroup> groups =
         DataGroup.on(view, node).stream()
-            .filter(group -> found.map(it -> group.has(it.getKey(), it.getValue())).orElse(true))
+            .filter(group -> group.has(found.getKey(), found.getValue()))
             .filter(group -> group.isNeeded(view))
             .toList();
-    if (groups.isEmpty() && found.isPresent()) {
+    if (groups.isEmpty()) {
       DisplayNames names = new DisplayNames(view);
       throw new ApiException(
           409,

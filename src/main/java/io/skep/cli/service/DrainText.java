@@ -79,7 +79,8 @@ final class DrainText {
       String words =
           switch (phase) {
             case "waiting" -> reason;
-            case "moved" -> "moved to " + task.path("to").asText();
+            case "moved" ->
+                "moved to " + task.path("to").asText() + (reason.isEmpty() ? "" : "; " + reason);
             case "starting" -> "starting on " + task.path("to").asText("another node");
             case "unreplaced" -> "stopped; " + reason;
             default -> phase + (reason.isEmpty() ? "" : "; " + reason);

@@ -8,6 +8,8 @@ import io.skep.model.OneOff;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
@@ -69,6 +71,27 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         .filter(group -> !group.written.isEmpty())
         .sorted(Comparator.comparing(group -> group.slotNames().getFirst()))
         .toList();
+  }
+
+  /**
+   * Returns the groups that must leave a node if it is to keep no data that services need. A volume
+   * that its slot has left behind counts too, although it cannot move.
+   */
+  public static List<DataGroup> neededOn(SwarmView view, NodeId node) {
+    LocalData local = new LocalData(view);
+    Stream<DataGroup> left =
+        local.all().stream()
+            .filter(record -> !record.state().isLost() && local.node(record.host()).equals(node))
+            .flatMap(record -> local.users().whoLeft(record).map(user -> left(record, user)));
+    return Stream.concat(on(view, node).stream().filter(it -> it.isNeeded(view)), left).toList();
+  }
+
+  private static DataGroup left(VolumeRecord record, SlotUse user) {
+    return new DataGroup(
+        List.of(new Use(user.service(), user.slot(), record.name(), record.name())),
+        Set.of(record.name()),
+        "it has started elsewhere without volume %s; decide about those data first, see skep why %s"
+            .formatted(record.name(), user.service()));
   }
 
   /** Returns the node that has the volumes which a slot has used last. */

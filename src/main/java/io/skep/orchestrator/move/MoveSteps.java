@@ -346,8 +346,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     if (node == null || node.isDrained()) {
       return finish(new MoveEvent.DrainBegun(move().part()));
     }
-    return DataGroup.on(view, from.id()).stream()
-        .filter(group -> !drain.leaveData() && group.isNeeded(view))
+    return DataGroup.neededOn(view, from.id()).stream()
+        .filter(_ -> !drain.leaveData())
         .findFirst()
         .map(group -> abandon(group.slotNames().getFirst() + " has got data there meanwhile"))
         .orElse(
