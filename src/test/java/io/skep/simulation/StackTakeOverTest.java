@@ -3,11 +3,14 @@ package io.skep.simulation;
 import static io.skep.simulation.ComposeBench.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.AnonymousVolumes;
@@ -16,6 +19,7 @@ import io.skep.orchestrator.deploy.Rollout;
 import io.skep.orchestrator.deploy.TakeOverSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.state.LocalData;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,6 +240,22 @@ final class StackTakeOverTest {
     assertThat(undo.warnings())
         .anyMatch(it -> it.startsWith("container s-db-1 on n2: removed since"));
     assertThat(undo.changes().starts()).isEmpty();
+  }
+
+  @Test
+  void anUndoStartsNoContainerOnAVolumeThatIsLost() {
+    DeploymentId id = bench.stacks.start(bench.plan(FILES));
+    end(id);
+    VolumeRecord record = new LocalData(swarm.view()).of("s_db").getFirst();
+    DataEvent seen =
+        new DataEvent.VolumeSeen(
+            DataEvent.Target.of(record, record.host()), "disk-1", CopyState.REMOVED, false);
+    var _ = swarm.users().data("seen", seen, swarm.user());
+    assertThat(bench.completed(bench.stacks.undo(id)).problems())
+        .singleElement()
+        .asString()
+        .startsWith("container s-db-1 on n2 would start without its data: volume s_data ")
+        .endsWith("see skep why s_db");
   }
 
   @Test

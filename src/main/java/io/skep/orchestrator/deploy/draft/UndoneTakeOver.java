@@ -1,12 +1,18 @@
 package io.skep.orchestrator.deploy.draft;
 
 import io.skep.entity.deployment.ContainerStep;
+import io.skep.model.NodeId;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.VolumeRecord;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
+import io.skep.state.LocalData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Checks that the containers which an undo would start again are still there. */
+/** Checks that the containers which an undo would start again, and their data, are still there. */
 final class UndoneTakeOver {
   private UndoneTakeOver() {}
 
@@ -30,12 +36,55 @@ final class UndoneTakeOver {
       }
     }
     warnings.addAll(undo.warnings());
+    LocalData data = new LocalData(nodes.view());
+    Stream<String> withoutData =
+        starts.stream()
+            .flatMap(
+                step ->
+                    absentData(data, step, starts)
+                        .map(why -> step.words() + " would start without its data: " + why)
+                        .stream());
     return new Draft(
         undo.spec(),
         undo.changes().withContainers(undo.changes().stops(), starts),
         undo.view(),
         undo.compared(),
         warnings,
-        undo.problems());
+        Stream.concat(undo.problems().stream(), withoutData).toList());
+  }
+
+  /** Only the slots that took the place of containers count, not those of a later scaling. */
+  private static Optional<String> absentData(
+      LocalData data, ContainerStep step, List<ContainerStep> all) {
+    long containers = all.stream().filter(it -> it.service().equals(step.service())).count();
+    for (VolumeRecord record : data.of(step.service())) {
+      Optional<SlotUse> user =
+          data.needing(record).stream()
+              .filter(it -> it.service().equals(step.service()) && it.slot() <= containers)
+              .filter(it -> it.slot() != SlotUse.GLOBAL)
+              .findFirst();
+      if (user.isEmpty() || !record.state().needsProtection()) {
+        continue;
+      }
+      NodeId node = data.node(record.host());
+      String volume = "volume " + record.name() + " ";
+      if (record.state().isLost()) {
+        return Optional.of(
+            volume
+                + record.state().words(record.content().movedTo())
+                + "; see skep why "
+                + step.service());
+      }
+      if (data.view().shared().moves().claiming(node, record.name()).isPresent()) {
+        return Optional.of(volume + "is being moved; see skep data ls");
+      }
+      if (!node.equals(step.node())) {
+        return Optional.of(
+            volume
+                + "is on %s; bring it back with: skep data move %s --to %s"
+                    .formatted(record.host().hostname(), user.get().slotName(), step.host()));
+      }
+    }
+    return Optional.empty();
   }
 }
