@@ -8,6 +8,7 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +81,18 @@ final class ComposeMoveTest {
     return skep(all.toArray(String[]::new));
   }
 
+  private static Ran composeUp(Path file, URI socket) {
+    ProcessBuilder up =
+        new ProcessBuilder(
+            ComposeTools.directory().resolve("docker-compose").toString(),
+            "-f",
+            file.toString(),
+            "up",
+            "-d");
+    up.environment().put("DOCKER_HOST", socket.toString());
+    return Ran.of(Duration.ofMinutes(2), up);
+  }
+
   private static void assertNotes(int host, String container, String expected) {
     soon()
         .untilAsserted(
@@ -96,15 +109,7 @@ final class ComposeMoveTest {
   @Test
   void aTakeOverGoesOnUnderTheNextLeaderAndCanBeUndone() throws IOException {
     Path file = write("shop", DATABASE.formatted(1, 20));
-    ProcessBuilder up =
-        new ProcessBuilder(
-            ComposeTools.directory().resolve("docker-compose").toString(),
-            "-f",
-            file.toString(),
-            "up",
-            "-d");
-    up.environment().put("DOCKER_HOST", swarm.host(2).engineUri().toString());
-    Ran.of(Duration.ofMinutes(2), up).orThrow();
+    composeUp(file, swarm.host(2).engineUri()).orThrow();
 
     deploy(file, "--take-over", "--detach", "shop").orThrow();
     String blocked = deploy(file, "--json", "shop").out();
@@ -116,6 +121,24 @@ final class ComposeMoveTest {
 
     skep("undo", "--yes", "--stack", "shop").orThrow();
     assertNotes(2, "shop-db-1", "open close open close open");
+  }
+
+  @Test
+  void aProjectDoesNotStartAgainOnTheHostThatItsDataHaveLeft() throws IOException {
+    Path file = write("crm", DATABASE.formatted(1, 0));
+    composeUp(file, swarm.host(2).engineUri()).orThrow();
+    deploy(file, "--take-over", "crm").orThrow();
+    skep("data", "move", "--yes", "crm_db.1", "--to", "move0").orThrow();
+
+    assertThat(composeUp(file, swarm.daemon(2).uri()).err()).contains("io.skep.data.share=true");
+    assertThat(swarm.host(2).docker().ok("ps", "-q", "--filter", "name=crm-db-1")).isBlank();
+    Ran refused = skep("undo", "--yes", "--stack", "crm");
+    assertThat(refused.exit()).isEqualTo(1);
+    assertThat(refused.out() + refused.err()).contains("skep data move crm_db.1 --to move2");
+
+    skep("data", "move", "--yes", "crm_db.1", "--to", "move2").orThrow();
+    skep("undo", "--yes", "--stack", "crm").orThrow();
+    assertNotes(2, "crm-db-1", "open close open close open close open close open");
   }
 
   @Test

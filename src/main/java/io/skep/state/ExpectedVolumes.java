@@ -146,22 +146,19 @@ public record ExpectedVolumes(LocalData data) {
                             .add(
                                 ExpectedVolume.unused(name, ExpectedVolume.Sharing.OPEN)
                                     .sparing())));
-    data.view().shared().homes().services().values().stream()
-        .flatMap(slots -> slots.values().stream())
-        .flatMap(slot -> slot.homes().stream())
-        .filter(home -> !home.movedFrom().isEmpty())
-        .forEach(
-            home ->
-                data.find(data.node(home), home.volume())
-                    .flatMap(this::elsewhere)
-                    .ifPresent(
-                        volume ->
-                            home.movedFrom()
-                                .forEach(
-                                    left ->
-                                        all.computeIfAbsent(
-                                                new NodeId(left), _ -> new ArrayList<>())
-                                            .add(volume))));
+    for (VolumeRecord record : data.all()) {
+      data.currentUsers(record).stream()
+          .flatMap(user -> data.home(user).stream())
+          .flatMap(home -> home.movedFrom().stream())
+          .distinct()
+          .forEach(
+              left ->
+                  elsewhere(record)
+                      .ifPresent(
+                          volume ->
+                              all.computeIfAbsent(new NodeId(left), _ -> new ArrayList<>())
+                                  .add(volume)));
+    }
     return all;
   }
 

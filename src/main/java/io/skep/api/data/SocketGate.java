@@ -121,13 +121,7 @@ public record SocketGate(
                     for (String name : mounts.keySet()) {
                       elsewhere(data, container, name, mounts).ifPresent(warnings::add);
                     }
-                    // Compose's container stands in for the task, whichever volumes it gets.
-                    expected.stream()
-                        .filter(
-                            it ->
-                                it.services().stream()
-                                    .anyMatch(service -> container.isComposeTwinOf(service.name())))
-                        .forEach(it -> mounts.putIfAbsent(it.name(), true));
+                    addVolumesOfTwin(container, expected, mounts);
                     expected.stream()
                         .filter(
                             it ->
@@ -151,6 +145,17 @@ public record SocketGate(
               .thenCompose(obstacle -> passed(obstacle, creation, request))
               .thenApply(created -> withWarnings(created, warnings));
     };
+  }
+
+  /** Compose's container stands in for the task, whichever volumes it gets. */
+  private static void addVolumesOfTwin(
+      VolumeWriter container, List<ExpectedVolume> expected, Map<String, Boolean> mounts) {
+    expected.stream()
+        .filter(
+            it ->
+                it.services().stream()
+                    .anyMatch(service -> container.isComposeTwinOf(service.name())))
+        .forEach(it -> mounts.putIfAbsent(it.name(), true));
   }
 
   /**
@@ -228,6 +233,9 @@ public record SocketGate(
             .thenCompose(
                 expected ->
                     expected.isEmpty()
+                            && records()
+                                .map(it -> it.view().shared().localVolumes().byName().isEmpty())
+                                .orElse(true)
                         ? start.handle(request)
                         : engineProxy
                             .get(
@@ -254,15 +262,17 @@ public record SocketGate(
           mount.path("RW").asBoolean(),
           Boolean::logicalOr);
     }
-    if (container.at("/State/Running").asBoolean()
-        || expected.stream().noneMatch(it -> mounts.containsKey(it.name()))) {
+    if (container.at("/State/Running").asBoolean()) {
       return start.handle(request);
     }
-    VolumeGate.Request asked =
-        new VolumeGate.Request(
-            plain(container.path("Name").asText().replaceFirst("^/", ""), container.path("Config")),
-            mounts,
-            expected);
+    VolumeWriter writer =
+        plain(container.path("Name").asText().replaceFirst("^/", ""), container.path("Config"));
+    requireNoTwin(writer);
+    addVolumesOfTwin(writer, expected, mounts);
+    if (expected.stream().noneMatch(it -> mounts.containsKey(it.name()))) {
+      return start.handle(request);
+    }
+    VolumeGate.Request asked = new VolumeGate.Request(writer, mounts, expected);
     VolumeGate gate = node.get().gate();
     return blocking(_ -> gate.beforeStart(asked))
         .thenCompose(obstacle -> passed(obstacle, start, request))
