@@ -105,12 +105,15 @@ final class NetworkUpgrade {
     check("the worker is back");
     upgrade(MANAGER);
     check("the manager is upgraded, and the worker is not");
+    // A node of 0.3.0 cannot run all checks.
+    boolean isPartial =
+        swarm.daemon(MANAGER).skep("upgrade").orThrow().contains(" 0.3.0 ");
     await()
         .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.daemon(MANAGER).skep("net", "check").out())
-                    .startsWith("No fault was found"));
+                    .startsWith(isPartial ? "No fault was found" : "All is well"));
     upgrade(WORKER);
     check("both are upgraded");
   }
