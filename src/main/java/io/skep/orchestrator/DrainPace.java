@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.volume.Volume;
+import io.skep.model.NodeId;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** What the tasks of a service tell about how fast more of them may leave a draining node. */
 final class DrainPace {
@@ -122,17 +124,16 @@ final class DrainPace {
                 task ->
                     !task.isUnplaceable()
                         || !(task.task().createdAt().isBefore(drainedAt)
-                            || staysOnDrainedNode(task)));
+                            || awaitedDrainedNode(task).isPresent()));
   }
 
-  /** Whether the task waits without a time limit for a drained node that has its data. */
-  boolean staysOnDrainedNode(SlotTask task) {
+  /** Returns the drained node with its data for which a task waits without a time limit. */
+  Optional<NodeId> awaitedDrainedNode(SlotTask task) {
     SwarmView view = service.view();
-    return view.dataPolicy(service.service().spec()) instanceof DataPolicy.Never
-        && DataRepairs.awaitedHome(view, task.task())
-            .flatMap(home -> view.node(new LocalData(view).node(home)))
-            .filter(node -> node.value().isDrained())
-            .isPresent();
+    return DataRepairs.awaitedHome(view, task.task())
+        .filter(_ -> view.dataPolicy(service.service().spec()) instanceof DataPolicy.Never)
+        .map(new LocalData(view)::node)
+        .filter(id -> view.node(id).filter(node -> node.value().isDrained()).isPresent());
   }
 
   /** Whether an update would count the end of the task as a failure. */

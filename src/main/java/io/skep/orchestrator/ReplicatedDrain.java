@@ -243,7 +243,9 @@ final class ReplicatedDrain {
                     task ->
                         task.isWanted()
                             && task.task().slot() != old.task().slot()
-                            && !pace.staysOnDrainedNode(task));
+                            && pace.awaitedDrainedNode(task)
+                                .filter(node -> node.equals(old.task().nodeId()))
+                                .isEmpty());
     return alone || tasks().anyMatch(task -> pace.standsIn(task, old))
         ? Optional.empty()
         : Optional.of(DrainWait.LAST);

@@ -235,6 +235,16 @@ final class DataLawsTest extends LawBench {
   }
 
   @Test
+  void aDrainKeepsTheLastReplicaWhileTheOtherWaitsForAnotherDrainedNode() {
+    start(DB.mounting(DATA).withLabel(DataPolicy.LABEL, "never"));
+    update(DB.replicas(2).mounting(DATA).withLabel(DataPolicy.LABEL, "never"));
+    for (NodeId node : List.of(home, other)) {
+      swarm.availability(node, "drain");
+      runsOn(other);
+    }
+  }
+
+  @Test
   void theOfferOfAReturnSaysWhatPreventsIt() {
     start(DB.mounting(DATA));
     reportFiles();

@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DataPolicy;
@@ -14,6 +15,7 @@ import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
+import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
@@ -111,13 +113,23 @@ final class DrainLaws {
     List<Task> running = staying.stream().filter(it -> it.state() == TaskState.RUNNING).toList();
     Laws.hold(
         "a drain never stops the last of several replicas",
-        !running.isEmpty() || staying.stream().allMatch(it -> it.slot() == task.slot()),
+        !running.isEmpty()
+            || staying.stream()
+                .allMatch(
+                    it -> it.slot() == task.slot() || needsNode(view, service, it, task.nodeId())),
         task);
     Laws.hold(
         "a start-first task leaves once its replacement runs",
         !mayRunTwice(view, service, task)
             || running.stream().anyMatch(it -> it.slot() == task.slot()),
         task);
+  }
+
+  /** Whether a task can run only on this node, so that its drain would wait for it in vain. */
+  private static boolean needsNode(SwarmView view, Service service, Task task, NodeId node) {
+    return view.dataPolicy(service.spec()) instanceof DataPolicy.Never
+        && view.shared().homes().of(task).homes().stream()
+            .anyMatch(home -> new LocalData(view).node(home).equals(node));
   }
 
   /** Whether a replacement may start beside the task that it replaces. */
