@@ -106,8 +106,7 @@ final class NetworkUpgrade {
     upgrade(MANAGER);
     check("the manager is upgraded, and the worker is not");
     // A node of 0.3.0 cannot run all checks.
-    boolean isPartial =
-        swarm.daemon(MANAGER).skep("upgrade").orThrow().contains(" 0.3.0 ");
+    boolean isPartial = swarm.daemon(MANAGER).skep("upgrade").orThrow().contains(" 0.3.0 ");
     await()
         .atMost(SOON)
         .untilAsserted(
