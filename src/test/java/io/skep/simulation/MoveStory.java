@@ -239,9 +239,11 @@ public final class MoveStory {
   private Optional<MoveId> start(NodeId from, boolean drains, Kind kind) {
     SwarmView view = swarm.view();
     List<DataGroup> groups =
-        DataGroup.on(view, from).stream()
-            .filter(group -> group.isNeeded(view) && (drains || group.has(kind.name(), 1)))
-            .toList();
+        drains
+            ? DataGroup.neededOn(view, from)
+            : DataGroup.on(view, from).stream()
+                .filter(group -> group.isNeeded(view) && group.has(kind.name(), 1))
+                .toList();
     MovePlan plan = new MovePlan(view, from, groups, null, false);
     Map<NodeId, VolumeSurvey> surveys = new HashMap<>();
     VolumeSurvey silent = new VolumeSurvey(List.of(), 0, 0, "it is silent");
