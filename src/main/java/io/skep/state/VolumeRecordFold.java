@@ -143,6 +143,9 @@ final class VolumeRecordFold {
     // A slot that is back has mended its loss only once the node shows the volume that it has left.
     boolean isMended = had == Loss.ACCEPTED || (isBack && !record.state().needsProtection());
     VolumeRecord next = record.with(user.with(isCurrent && isMended ? Loss.NONE : had));
+    if (isCurrent && (!earlier.isCurrent(record, user) || record.users().isEmpty())) {
+      next = next.madeCurrentAt(index);
+    }
     if (!record.state().needsProtection()
         || (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty())) {
       // The gate expected nothing here, and the task may write, so what was known may be outdated.
@@ -218,7 +221,11 @@ final class VolumeRecordFold {
   private void arrived(VolumeRecord old, DataHost to) {
     List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
     if (!slots.isEmpty()) {
-      put(old.on(to).with(VolumeRecord.Content.of(old.state())).withUsers(slots));
+      put(
+          old.on(to)
+              .with(VolumeRecord.Content.of(old.state()))
+              .withUsers(slots)
+              .madeCurrentAt(index));
     }
     put(withoutLoss(old));
   }
@@ -350,6 +357,7 @@ final class VolumeRecordFold {
           record
               .with(VolumeRecord.Content.of(CopyState.FILLED))
               .with(user)
+              .madeCurrentAt(index)
               .ownedBy(copy.orElse(record).owner()));
       homes(homes -> homes.returned(user, each.volume(), event.host(), index));
       accept(user.service(), other -> other.slot() == user.slot());

@@ -34,6 +34,7 @@ import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.DrainProgress;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.data.DataRepairs;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.move.DataGroup;
 import io.skep.state.LocalData;
@@ -242,6 +243,25 @@ final class DataLawsTest extends LawBench {
       swarm.availability(node, "drain");
       runsOn(other);
     }
+  }
+
+  @Test
+  void theLatestCopyIsTheOneThatWasUsedLastAndNotTheOneThatWasSeenLast() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    swarm.availability(home, "drain");
+    runsOn(other);
+    NodeId third = swarm.join("n3", 8, Map.of());
+    swarm.availability(other, "drain");
+    runsOn(third);
+    VolumeRecord first = new LocalData(swarm.view()).find(home, "data").orElseThrow();
+    DataEvent seen =
+        new DataEvent.VolumeSeen(
+            DataEvent.Target.of(first, first.host()), "disk-2", CopyState.FILLED, false);
+    var _ = swarm.commands().data("seen", seen, swarm.user());
+    assertThat(DataRepairs.olderCopies(new LocalData(swarm.view()), "db", 1))
+        .extracting(copy -> copy.host().id())
+        .containsExactly(other, home);
   }
 
   @Test

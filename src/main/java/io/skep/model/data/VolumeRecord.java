@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  *
  * @param original the name that it had before a move set it aside; empty if it has its own
  * @param owner the labels of the service that has used it last, by which rights are judged
+ * @param currentSince the index of the event that has last made it a slot's current copy
  * @param version the index of the last event that has changed this record
  */
 public record VolumeRecord(
@@ -23,6 +24,7 @@ public record VolumeRecord(
     Content content,
     List<SlotUse> users,
     Map<String, String> owner,
+    long currentSince,
     long version) {
 
   /**
@@ -98,7 +100,8 @@ public record VolumeRecord(
 
   /** Returns the record of a volume of which nothing is known yet. */
   public static VolumeRecord of(String name, DataHost host) {
-    return new VolumeRecord(name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0);
+    return new VolumeRecord(
+        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0);
   }
 
   public CopyState state() {
@@ -116,7 +119,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord with(Content next) {
-    return new VolumeRecord(name, host, original, next, users, owner, version);
+    return new VolumeRecord(name, host, original, next, users, owner, currentSince, version);
   }
 
   /** Returns the record with this user in place of the same one, or as a new one. */
@@ -130,7 +133,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withUsers(List<SlotUse> next) {
-    return new VolumeRecord(name, host, original, content, next, owner, version);
+    return new VolumeRecord(name, host, original, content, next, owner, currentSince, version);
   }
 
   /** Returns the record with each user changed by a function. */
@@ -139,19 +142,24 @@ public record VolumeRecord(
   }
 
   public VolumeRecord ownedBy(Map<String, String> labels) {
-    return new VolumeRecord(name, host, original, content, users, labels, version);
+    return new VolumeRecord(name, host, original, content, users, labels, currentSince, version);
   }
 
   public VolumeRecord on(DataHost next) {
-    return new VolumeRecord(name, next, original, content, users, owner, version);
+    return new VolumeRecord(name, next, original, content, users, owner, currentSince, version);
   }
 
   /** Returns the record of the volume that has got this one's files under another name. */
   public VolumeRecord setAsideAs(String next) {
-    return new VolumeRecord(next, host, name, Content.of(CopyState.FILLED), users, owner, version);
+    return new VolumeRecord(
+        next, host, name, Content.of(CopyState.FILLED), users, owner, currentSince, version);
+  }
+
+  public VolumeRecord madeCurrentAt(long index) {
+    return new VolumeRecord(name, host, original, content, users, owner, index, version);
   }
 
   public VolumeRecord at(long index) {
-    return new VolumeRecord(name, host, original, content, users, owner, index);
+    return new VolumeRecord(name, host, original, content, users, owner, currentSince, index);
   }
 }

@@ -62,7 +62,10 @@ public record DataRepairs(LocalData data, Service service) {
             record ->
                 users(record, service, slot)
                     .anyMatch(user -> data.wants(user) && !data.isCurrent(record, user)))
-        .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())
+        .sorted(
+            Comparator.comparingLong(VolumeRecord::currentSince)
+                .thenComparingLong(VolumeRecord::version)
+                .reversed())
         .toList();
   }
 
@@ -206,14 +209,15 @@ public record DataRepairs(LocalData data, Service service) {
       return Plan.refused(
           nodes.isEmpty()
               ? name(slot) + " has no older copy of its data"
-              : "%s has copies on %s; choose one with --to"
+              : "%s has copies on %s, the latest on %s; choose one with --to"
                   .formatted(
                       name(slot),
                       copies.stream()
                           .map(it -> it.host().hostname())
                           .distinct()
                           .sorted()
-                          .collect(Collectors.joining(" and "))));
+                          .collect(Collectors.joining(" and ")),
+                      copies.getFirst().host().hostname()));
     }
     return goBack(
         slot,
