@@ -33,6 +33,13 @@ public record RecordUsers(LocalData data) {
         .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasOpenLoss(record, user));
   }
 
+  /** Whether a user's service is removed, and would find its files here if it is deployed again. */
+  public boolean mayComeBack(VolumeRecord record, SlotUse user) {
+    return data.service(user.service()).isEmpty()
+        && record.state().needsProtection()
+        && !record.state().isLost();
+  }
+
   /** Whether a volume is empty, and is the current copy of nothing but jobs. */
   public boolean isLeftoverOfJobs(VolumeRecord record) {
     return record.state() == CopyState.EMPTY

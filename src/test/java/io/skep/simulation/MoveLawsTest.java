@@ -52,6 +52,12 @@ final class MoveLawsTest {
     assertThat(events(12)).contains("DataMoved", "DrainBegun", "CopyDiscarded");
   }
 
+  /** In this story, a move could replace the volume of a removed service that later comes back. */
+  @Test
+  void aMoveLeavesARemovedServiceItsVolume() {
+    assertThat(new MoveStory(355).run()).isEmpty();
+  }
+
   @Test
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -300,7 +300,11 @@ public record DataRepairs(LocalData data, Service service) {
     for (DataEvent.Returned each : volumes) {
       Optional<SlotUse> other =
           data.find(node, each.volume()).filter(_ -> !each.copy().equals(each.volume())).stream()
-              .flatMap(record -> data.needing(record).stream())
+              .flatMap(
+                  record ->
+                      data.currentUsers(record).stream()
+                          .filter(
+                              user -> data.wants(user) || data.users().mayComeBack(record, user)))
               .filter(user -> volumes.stream().noneMatch(it -> it.user().sameAs(user)))
               .findFirst();
       if (other.isPresent()) {

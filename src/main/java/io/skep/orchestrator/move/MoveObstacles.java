@@ -79,7 +79,8 @@ final class MoveObstacles {
                     .filter(
                         user ->
                             user.slot() != SlotUse.GLOBAL
-                                && data.service(user.service()).isPresent())
+                                && (data.service(user.service()).isPresent()
+                                    || data.users().mayComeBack(record, user)))
                     .map(
                         user ->
                             "%s.%d has its own volume %s there"
