@@ -76,6 +76,20 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           source, volume, node, hostname, address, index, isRestored, earlier, movedFrom);
     }
 
+    /** Returns this home as one to which a move has brought the volume from another. */
+    public Home movedFrom(Home old) {
+      return new Home(
+          source,
+          volume,
+          node,
+          hostname,
+          address,
+          writer,
+          restored,
+          earlier,
+          List.of(old.node.value(), old.hostname));
+    }
+
     /** Returns this home as the successor of another one of its volume. */
     public Home after(Home old) {
       List<NodeId> others =

@@ -301,8 +301,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return with(service, slot, new SlotData(left, null, data.used()));
   }
 
-  /** Returns these homes after the event with this index has called a slot back to a host. */
-  DataHomes returned(SlotUse user, String volume, DataHost host, long index) {
+  /**
+   * Returns these homes after the event with this index has called a slot back to a host.
+   *
+   * @param followsMove whether a move that the swarm has forgotten took the data to that host
+   */
+  DataHomes returned(SlotUse user, String volume, DataHost host, long index, boolean followsMove) {
     SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
     SlotData.Home there =
         new SlotData.Home(
@@ -313,7 +317,10 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             host.address(),
             index);
     SlotData.Home home =
-        data.of(List.of(user.source())).stream().findFirst().map(there::after).orElse(there);
+        data.of(List.of(user.source())).stream()
+            .findFirst()
+            .map(old -> followsMove ? there.after(old).movedFrom(old) : there.after(old))
+            .orElse(there);
     List<SlotData.Home> homes =
         Stream.concat(
                 Stream.of(home),

@@ -81,14 +81,23 @@ public record ExpectedVolumes(LocalData data) {
         .flatMap(part -> part.volumes().stream())
         .filter(name -> isClaimed(node, name))
         .forEach(name -> all.putIfAbsent(name, of(VolumeRecord.of(name, data.host(node)), node)));
-    unrecorded.forEach(
-        volume ->
-            all.merge(
-                volume.name(), volume, (known, more) -> more.spared() ? known.sparing() : known));
+    unrecorded.forEach(volume -> all.merge(volume.name(), volume, ExpectedVolumes::merged));
     return all.values().stream()
         .sorted(Comparator.comparing(each -> !each.spared()))
         .limit(ExpectedVolume.MAX_PER_NODE)
         .toList();
+  }
+
+  /** The record of a volume that has moved away does not say which services have gone with it. */
+  private static ExpectedVolume merged(ExpectedVolume recorded, ExpectedVolume more) {
+    if (more.spared()) {
+      return recorded.sparing();
+    }
+    return recorded.state() == CopyState.MOVED
+            && recorded.services().isEmpty()
+            && !recorded.claimed()
+        ? more
+        : recorded;
   }
 
   private ExpectedVolume of(VolumeRecord record, NodeId node) {

@@ -359,7 +359,10 @@ final class VolumeRecordFold {
               .with(user)
               .madeCurrentAt(index)
               .ownedBy(copy.orElse(record).owner()));
-      homes(homes -> homes.returned(user, each.volume(), event.host(), index));
+      boolean followsMove =
+          data().of(user.service()).stream()
+              .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrent(old, user));
+      homes(homes -> homes.returned(user, each.volume(), event.host(), index, followsMove));
       accept(user.service(), other -> other.slot() == user.slot());
     }
   }
