@@ -17,8 +17,10 @@ import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
@@ -37,6 +39,7 @@ import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.move.DataGroup;
+import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
@@ -262,6 +265,71 @@ final class DataLawsTest extends LawBench {
     assertThat(DataRepairs.olderCopies(new LocalData(swarm.view()), "db", 1))
         .extracting(copy -> copy.host().id())
         .containsExactly(other, home);
+  }
+
+  @Test
+  void anUpdateIsWarnedOfConstraintsThatLeaveTheData() {
+    ServiceSpec old = DB.mounting(DATA);
+    start(old);
+    reportFiles();
+    ServiceSpec away = DB.constraints("node.hostname==n2").mounting(DATA);
+    assertThat(DataRisks.ofUpdate(swarm.view(), old, away))
+        .singleElement()
+        .asString()
+        .startsWith("db cannot run on n1, and starts without its volume data");
+    assertThat(DataRisks.ofUpdate(swarm.view(), old, away.withLabel(DataPolicy.LABEL, "never")))
+        .isEmpty();
+    ServiceSpec pinned = DB.constraints("node.hostname==n1").mounting(DATA);
+    assertThat(DataRisks.ofUpdate(swarm.view(), old, pinned)).isEmpty();
+    update(pinned);
+    swarm.availability(home, "drain");
+    assertThat(DataRisks.ofUpdate(swarm.view(), pinned, old)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, false", "n2, true"})
+  void aLabelThatNamesTheWrongHostIsWarnedOfAnEmptyNamesake(String host, boolean warns) {
+    start(DB.mounting(DATA));
+    reportFiles();
+    ServiceSpec spec = Specs.replicated("new", 1).mounting(DATA).withLabel(DataHosts.LABEL, host);
+    swarm.create(spec);
+    assertThat(DataRisks.emptyNamesake(swarm.view(), spec).isPresent()).isEqualTo(warns);
+  }
+
+  @Test
+  void aScriptIsWarnedOfACopyThatItsServiceHasLeft() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    swarm.availability(home, "drain");
+    runsOn(other);
+    report("db", CopyState.FILLED);
+    LocalData data = new LocalData(swarm.view());
+    assertThat(DataRisks.outdated(data, data.find(home, "data").orElseThrow()))
+        .contains("volume data on n1 is not in use; db.1 runs with its data on n2");
+    assertThat(DataRisks.outdated(data, data.find(other, "data").orElseThrow())).isEmpty();
+  }
+
+  @Test
+  void aHostIsToldOfAMoveThatARestoredSwarmHasFollowed() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    VolumeRecord record = new LocalData(swarm.view()).find(home, "data").orElseThrow();
+    DataEvent lost =
+        new DataEvent.VolumeLost(DataEvent.Target.of(record, record.host()), CopyState.MOVED, "n2");
+    var _ = swarm.commands().data("lost", lost, swarm.user());
+    LocalData before = new LocalData(swarm.view());
+    new DataRepairs(before, before.service("db").orElseThrow())
+        .goBack(1L, other)
+        .events()
+        .forEach(event -> swarm.commands().data("returned", event, swarm.user()));
+    LocalData data = new LocalData(swarm.view());
+    ExpectedVolumes expected = new ExpectedVolumes(data);
+    assertThat(
+            expected.on(
+                home, data.find(home, "data").stream().toList(), expected.unrecorded().get(home)))
+        .flatExtracting(ExpectedVolume::services)
+        .extracting(ExpectedVolume.Service::name)
+        .containsExactly("db");
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.skep.model.data.VolumeRecord;
 import io.skep.model.data.VolumeWriter;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.orchestrator.data.DataRisks;
 import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import java.io.IOException;
@@ -200,13 +201,18 @@ public record SocketGate(
       NodeData host, VolumeWriter container, String name, Map<String, Boolean> mounts)
       throws IOException {
     LocalData data = records().orElse(null);
-    if (data == null
-        || lifecycle
+    if (data == null) {
+      return Optional.empty();
+    }
+    Optional<VolumeRecord> own =
+        lifecycle
             .node()
             .flatMap(id -> data.find(id, name))
-            .filter(it -> !data.users().isLeftoverOfJobs(it))
-            .isPresent()
-        || host.files().look(name).files() != CopyState.EMPTY) {
+            .filter(it -> !data.users().isLeftoverOfJobs(it));
+    if (own.isPresent()) {
+      return DataRisks.outdated(data, own.get());
+    }
+    if (host.files().look(name).files() != CopyState.EMPTY) {
       return Optional.empty();
     }
     for (VolumeRecord record : data.named(name)) {

@@ -1,10 +1,13 @@
 package io.skep.orchestrator.data;
 
+import io.skep.model.NodeId;
 import io.skep.model.SlotData;
+import io.skep.model.data.CopyState;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateOrder;
@@ -15,6 +18,7 @@ import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -40,18 +44,53 @@ public final class DataRisks {
   }
 
   /**
-   * Returns the warnings of an update that was sent without a plan: it leaves an anonymous volume
-   * behind, or leaves a service that always waited for its data to a default.
+   * Returns the warnings of an update that was sent without a plan: it leaves a volume behind, or
+   * leaves a service that always waited for its data to a default.
    *
    * @param view the swarm before the update
    */
   public static List<String> ofUpdate(SwarmView view, ServiceSpec old, ServiceSpec next) {
     String name = String.valueOf(next.name());
     List<String> warnings = new ArrayList<>(leftAnonymous(view, name, next));
+    warnings.addAll(leftByConstraints(view, old, next));
     if (view.dataPolicy(old) instanceof DataPolicy.Never && wouldStartEmpty(view, next)) {
       warnings.add(startsEmpty(view, name));
     }
     return warnings;
+  }
+
+  /** New constraints can exclude a slot's node, or free it from a drained one. */
+  private static List<String> leftByConstraints(SwarmView view, ServiceSpec old, ServiceSpec next) {
+    Placement placement = placement(next);
+    if (Objects.equals(placement(old), placement)
+        || next.isGlobal()
+        || !(view.dataPolicy(next) instanceof DataPolicy.After)) {
+      return List.of();
+    }
+    LocalData data = new LocalData(view);
+    String name = String.valueOf(next.name());
+    return data.of(name).stream()
+        .filter(record -> record.state() == CopyState.FILLED)
+        .filter(record -> data.needing(record).stream().anyMatch(it -> it.service().equals(name)))
+        .filter(
+            record -> {
+              NodeId id = data.node(record.host());
+              return view.node(id)
+                  .filter(
+                      node ->
+                          !node.value().isDrained()
+                              && Eligibility.meets(id, node.value(), placement))
+                  .isEmpty();
+            })
+        .map(
+            record ->
+                "%s cannot run on %s, and starts without its volume %s once another node suits it; see skep why %s"
+                    .formatted(name, record.host().hostname(), record.name(), name))
+        .toList();
+  }
+
+  private static @Nullable Placement placement(ServiceSpec spec) {
+    return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
   }
 
   /** Returns the warnings of a plan that creates a service or changes it. */
@@ -165,28 +204,60 @@ public final class DataRisks {
   public static Optional<String> emptyNamesake(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     LocalData data = new LocalData(view);
-    if (task == null
-        || DataPolicy.of(spec) instanceof DataPolicy.Freely
-        || spec.replicas().orElse(0L)
-            <= view.shared().homes().of(String.valueOf(spec.name())).size()) {
+    if (task == null || DataPolicy.of(spec) instanceof DataPolicy.Freely) {
       return Optional.empty();
     }
-    List<SlotData.Home> homes = data.users().homesOfFiles(task);
+    Map<Long, SlotData> slots = view.shared().homes().of(String.valueOf(spec.name()));
+    boolean hasNewSlot = spec.replicas().orElse(0L) > slots.size();
+    List<NodeId> named =
+        slots.values().stream()
+            .flatMap(slot -> slot.homes().stream())
+            .filter(SlotData.Home::isNamed)
+            .map(data::node)
+            .toList();
+    List<SlotData.Home> homes =
+        hasNewSlot || !named.isEmpty() ? data.users().homesOfFiles(task) : List.of();
     return homes.stream()
         .filter(_ -> homes.size() == 1)
         .filter(
             home ->
-                view.nodes().entrySet().stream()
-                    .anyMatch(
-                        node ->
-                            !node.getKey().equals(data.node(home))
-                                && Eligibility.meets(
-                                    node.getKey(), node.getValue().value(), task.placement())))
+                !hasNewSlot
+                    ? !named.contains(data.node(home))
+                    : view.nodes().entrySet().stream()
+                        .anyMatch(
+                            node ->
+                                !node.getKey().equals(data.node(home))
+                                    && Eligibility.meets(
+                                        node.getKey(), node.getValue().value(), task.placement())))
         .findFirst()
         .map(
             home ->
                 "volume %s has its files on %s; a task that starts on another node gets an empty one"
                     .formatted(home.volume(), home.hostname()));
+  }
+
+  /**
+   * Returns a warning if a volume has files that no task uses, while its service runs elsewhere.
+   */
+  public static Optional<String> outdated(LocalData data, VolumeRecord record) {
+    if (record.state() != CopyState.FILLED
+        || !record.original().isEmpty()
+        || data.needing(record).stream()
+            .anyMatch(user -> data.tasks(record, user).findAny().isPresent())) {
+      return Optional.empty();
+    }
+    return record.services().stream()
+        .flatMap(service -> data.users().runningWithFiles(service).stream())
+        .filter(current -> !current.equals(record))
+        .findFirst()
+        .map(
+            current ->
+                "volume %s on %s is not in use; %s runs with its data on %s"
+                    .formatted(
+                        record.name(),
+                        record.host().hostname(),
+                        data.needing(current).getFirst().slotName(),
+                        current.host().hostname()));
   }
 
   /** Only the records show the volumes that an image declares. */
