@@ -12,6 +12,7 @@ import io.skep.model.NodeId;
 import io.skep.model.SlotData.Home;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.NodeSpec;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +45,23 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   public Optional<MoveId> claiming(NodeId node, String volume) {
     return underWay.entrySet().stream()
         .filter(each -> each.getValue().value().claims(node, volume))
+        .map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder());
+  }
+
+  /**
+   * Returns the move whose drain an update of a node cancels. The node is still active while its
+   * data move, so making it active is an update that changes nothing.
+   */
+  public static Optional<MoveId> cancelledBy(SwarmView view, NodeId node, NodeSpec sent) {
+    boolean activates =
+        view.node(node)
+            .map(Versioned::value)
+            .filter(it -> it.isActive() && it.spec().equals(sent))
+            .isPresent();
+    return view.shared().moves().underWay.entrySet().stream()
+        .filter(each -> activates && each.getValue().value().spec().drain() != null)
+        .filter(each -> each.getValue().value().spec().from().id().equals(node))
         .map(Map.Entry::getKey)
         .min(Comparator.naturalOrder());
   }

@@ -17,10 +17,12 @@ import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.resource.Versions;
+import io.skep.entity.move.MoveCommand;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.RemoveNode;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.model.EntityKind;
+import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.DrainDeadline;
@@ -29,12 +31,14 @@ import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.state.Moves;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -153,7 +157,17 @@ public final class NodeRoutes {
         .commands()
         .node(found.id(), command, ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
+        .thenCompose(_ -> cancelMove(swarm, request, Moves.cancelledBy(view, found.id(), sent)))
         .thenApply(_ -> ApiResponse.empty(200));
+  }
+
+  /** A move that refuses has already drained the node, which this update has undone. */
+  private static CompletionStage<?> cancelMove(
+      ActiveSwarm swarm, ApiRequest request, Optional<MoveId> move) {
+    MoveCommand cancel = new MoveCommand.AbandonMove("the node was made active");
+    return move.isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : swarm.commands().move(move.get(), cancel, ErrorResponses.meta(request));
   }
 
   private static void requireWord(String field, @Nullable String word, Set<String> words) {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that move data, with three daemons whose engines keep volumes in folders. */
 @Tag("integration")
@@ -202,8 +204,9 @@ final class DataMovesTest {
     assertThat(file("b", "taken")).hasContent("somebody else's");
   }
 
-  @Test
-  void aCancelledMoveLeavesTheNodeActiveAndItsTaskRunning() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"it was cancelled", "the node was made active"})
+  void aCancelledMoveLeavesTheNodeActiveAndItsTaskRunning(String how) throws IOException {
     write("a", "books", "one");
     serve("shop", "books");
     serve("report", "books", "{'ReplicatedJob':{}}");
@@ -212,10 +215,17 @@ final class DataMovesTest {
     manager.skep("drain", "--move-data", "--yes", "--detach", ids.get("a")).orThrow();
     assertThat(manager.skep("data", "ls").orThrow()).contains("report has to finish first");
     assertThat(manager.skep("data", "move", "shop", "--yes").out()).contains("is part of the move");
-    manager.skep("data", "cancel", "shop").orThrow();
+    if (how.contains("active")) {
+      JsonNode node = manager.get("/nodes/" + ids.get("a"));
+      manager.post(
+          "/nodes/" + ids.get("a") + "/update?version=" + node.at("/Version/Index"),
+          node.path("Spec").toString());
+    } else {
+      manager.skep("data", "cancel", "shop").orThrow();
+    }
 
     assertThat(manager.skep("data", "watch", "shop").err())
-        .contains("it was cancelled; the data of report, shop.1 are still on", "was not drained");
+        .contains(how + "; the data of report, shop.1 are still on", "was not drained");
     assertThat(manager.get("/nodes/" + ids.get("a")).at("/Spec/Availability").asText())
         .isEqualTo("active");
     assertThat(manager.get("/tasks").findValuesAsText("ID").toString()).isEqualTo(task);
