@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,8 @@ final class NetworkUpgrade {
     serve("db", "--network closed");
     docker(WORKER, "run -d --name plain --network back busybox sleep 9999");
     check("both nodes have the previous version");
+    // The network "small" has the lowest MTU of those that "web" is in.
+    int previousMtu = Collections.min(mtus("web", "eth*"));
 
     upgrade(WORKER);
     check("the worker is upgraded");
@@ -81,15 +84,9 @@ final class NetworkUpgrade {
     docker(MANAGER, "network create -d overlay" + MTU + " smaller");
     serve("last", "--network small --network smaller --publish 8082:80");
     check("the upgrade is finished");
-    String task = swarm.host(WORKER).docker().ok("ps", "-q", "--filter", "name=^last");
-    assertThat(
-            swarm
-                .host(WORKER)
-                .docker()
-                .ok("exec", task, "sh", "-c", "cat /sys/class/net/eth[01]/mtu")
-                .lines())
+    assertThat(mtus("last", "eth[01]"))
         .as("an old network keeps the meaning of its MTU")
-        .containsExactlyInAnyOrder("1400", "1350");
+        .containsExactlyInAnyOrder(previousMtu, 1350);
     await()
         .atMost(SOON)
         .untilAsserted(
@@ -142,6 +139,14 @@ final class NetworkUpgrade {
 
   private String docker(int host, String words) {
     return swarm.docker(host).ok(words.split(" "));
+  }
+
+  /** The MTU of each of the {@code interfaces} of a service's task on the worker. */
+  private List<Integer> mtus(String service, String interfaces) {
+    DockerCli engine = swarm.host(WORKER).docker();
+    String task = engine.ok("ps", "-q", "--filter", "name=^" + service);
+    String read = "cat /sys/class/net/" + interfaces + "/mtu";
+    return engine.ok("exec", task, "sh", "-c", read).lines().map(Integer::valueOf).toList();
   }
 
   private String doctor() {
