@@ -17,6 +17,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
+import io.skep.model.data.FoundVolume;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.SlotUse.Loss;
 import io.skep.model.data.VolumeRecord;
@@ -271,7 +272,7 @@ final class VolumeRecordFold {
           data()
               .find(ofVolume.target().host().id(), ofVolume.target().volume())
               .filter(record -> record.version() == ofVolume.target().version())
-              .ifPresent(record -> apply(ofVolume, take(ofVolume.target().host(), record.name())));
+              .ifPresent(record -> apply(ofVolume, record));
       case DataEvent.SlotReleased(String service, long slot) -> {
         homes(homes -> homes.without(service, slot, _ -> true));
         accept(service, user -> user.slot() == slot);
@@ -281,7 +282,8 @@ final class VolumeRecordFold {
     }
   }
 
-  private void apply(DataEvent.OfVolume event, VolumeRecord record) {
+  private void apply(DataEvent.OfVolume event, VolumeRecord before) {
+    VolumeRecord record = take(event.target().host(), before.name());
     VolumeRecord.Content was = record.content();
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
@@ -291,7 +293,7 @@ final class VolumeRecordFold {
                 .mapUsers(
                     user ->
                         data().isCurrent(record, user)
-                            ? rebound(user.with(lossAfter(seen, was, user.loss())))
+                            ? rebound(user.with(lossAfter(seen, before, user.loss())))
                             : user));
       }
       case DataEvent.VolumeLost lost ->
@@ -317,7 +319,8 @@ final class VolumeRecordFold {
   }
 
   /** A lost volume that is back mends the loss, unless another one has got files in between. */
-  private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord.Content was, Loss had) {
+  private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord before, Loss had) {
+    VolumeRecord.Content was = before.content();
     if (had == Loss.LEFT) {
       return was.lastId().isEmpty() || was.lastId().equals(seen.id())
           ? Loss.NONE
@@ -326,7 +329,13 @@ final class VolumeRecordFold {
     if (seen.state() == CopyState.FILLED && was.isFormer(seen.id())) {
       return was.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
     }
-    return had;
+    // Files on another disk are a restore only after a loss or a new join. Else they were there.
+    boolean isOtherDisk =
+        was.state() == CopyState.FILLED
+            && seen.state() == CopyState.FILLED
+            && before.host().id().equals(seen.target().host().id())
+            && FoundVolume.areOfDifferentDisks(was.id(), seen.id());
+    return isOtherDisk ? Loss.REVERTED : had;
   }
 
   private SlotUse rebound(SlotUse user) {

@@ -371,15 +371,32 @@ final class DataLawsTest extends LawBench {
     report("db", CopyState.FILLED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"disk-2, false, false", "root-2, true, false", "root-2, false, true"})
+  void filesOnAnotherDiskAreALossUnlessTheyFollowOne(String id, boolean wasLost, boolean isFault) {
+    start(DB.mounting(DATA));
+    reportFiles();
+    if (wasLost) {
+      report("db", CopyState.MISSING);
+    }
+    report("db", CopyState.FILLED, id);
+    LocalData data = new LocalData(swarm.view());
+    assertThat(data.hasOpenLoss(data.of("db").getFirst().users().getFirst())).isEqualTo(isFault);
+  }
+
   private void report(String service, CopyState state) {
+    report(service, state, "disk-1");
+  }
+
+  private void report(String service, CopyState state, String id) {
     for (VolumeRecord record : new LocalData(swarm.view()).of(service)) {
       var _ =
           swarm
               .commands()
               .data(
-                  service + record.host().hostname(),
+                  service + record.host().hostname() + record.version(),
                   new DataEvent.VolumeSeen(
-                      DataEvent.Target.of(record, record.host()), "disk-1", state, false),
+                      DataEvent.Target.of(record, record.host()), id, state, false),
                   swarm.user());
     }
   }

@@ -91,7 +91,7 @@ public record DataFault(
               "%s has lost its data: %s was lost, and it has started with an empty one"
                   .formatted(user.slotName(), volume);
           case REVERTED ->
-              "%s has lost recent data: an earlier %s is back, and hides the one that it has used since, which shows when the disk is unmounted"
+              "%s has lost recent data: %s is not the one that it has used last, as the host now has another disk under the engine's directory"
                   .formatted(user.slotName(), volume);
         };
     String accept = "skep data accept " + user.service() + "  # goes on without those data";

@@ -22,6 +22,11 @@ public record FoundVolume(
     return new FoundVolume(exists, files, "", false, false, disk);
   }
 
+  /** Whether two IDs of volumes were given on different disks; false if one is empty. */
+  public static boolean areOfDifferentDisks(String id, String other) {
+    return !other.isEmpty() && !other.startsWith(id.substring(0, id.lastIndexOf('-') + 1));
+  }
+
   /** Returns the ID if it belongs to the present data directory; else an empty text. */
   public String validId() {
     return sameDirectory ? id : "";

@@ -19,7 +19,7 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     LEFT,
     /** This volume was lost, and the slot's policy let it start with an empty one. */
     STARTED_EMPTY,
-    /** An earlier volume of this name is back, and hides what the slot has written since. */
+    /** The host shows another volume of this name, as on another disk, in place of the last one. */
     REVERTED,
     /**
      * An operator has let it go on without this copy, which may have the only rows of their kind.
