@@ -63,7 +63,13 @@ final class VolumeRecordFold {
               .moves()
               .get(new MoveId(logged.id()))
               .ifPresent(move -> fold.moved(move.value().spec(), step));
-      case ServiceEvent.ServiceRemoved _, NodeEvent.NodeRemoved _ -> fold.bound();
+      case ServiceEvent.ServiceRemoved _ -> {
+        before
+            .service(new ServiceId(logged.id()))
+            .ifPresent(service -> fold.dropGuest(new LocalData(before), service.value().name()));
+        fold.bound();
+      }
+      case NodeEvent.NodeRemoved _ -> fold.bound();
       case DataEvent event -> fold.apply(event);
       default -> {}
     }
@@ -390,6 +396,21 @@ final class VolumeRecordFold {
   private void homes(UnaryOperator<DataHomes> change) {
     view =
         view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
+  }
+
+  /** A removed job, such as a backup, has no claim on the volumes of other services. */
+  private void dropGuest(LocalData earlier, String service) {
+    for (VolumeRecord record : data().of(service)) {
+      List<SlotUse> others =
+          record.users().stream()
+              .filter(
+                  user -> !user.service().equals(service) || !earlier.users().isGuest(record, user))
+              .toList();
+      if (others.size() < record.users().size()) {
+        remove(record);
+        put(record.withUsers(others));
+      }
+    }
   }
 
   private void bound() {
