@@ -60,6 +60,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
             .filter(it -> it.isActive() && it.spec().equals(sent))
             .isPresent();
     return view.shared().moves().underWay.entrySet().stream()
+        .filter(each -> each.getValue().value().problem().isEmpty())
         .filter(each -> activates && each.getValue().value().spec().drain() != null)
         .filter(each -> each.getValue().value().spec().from().id().equals(node))
         .map(Map.Entry::getKey)

@@ -207,9 +207,11 @@ final class DataMovesTest {
   @ParameterizedTest
   @ValueSource(strings = {"it was cancelled", "the node was made active"})
   void aCancelledMoveLeavesTheNodeActiveAndItsTaskRunning(String how) throws IOException {
-    write("a", "books", "one");
-    serve("shop", "books");
-    serve("report", "books", "{'ReplicatedJob':{}}");
+    // A cancelled move claims its volume until the new node has discarded the copy.
+    String volume = how.contains("active") ? "ledgers" : "books";
+    write("a", volume, "one");
+    serve("shop", volume);
+    serve("report", volume, "{'ReplicatedJob':{}}");
     String task = manager.get("/tasks").findValuesAsText("ID").toString();
 
     manager.skep("drain", "--move-data", "--yes", "--detach", ids.get("a")).orThrow();
