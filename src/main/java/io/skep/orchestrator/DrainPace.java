@@ -10,7 +10,6 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
-import io.skep.orchestrator.data.DataRepairs;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -130,9 +129,10 @@ final class DrainPace {
   /** Returns the drained node with its data for which a task waits without a time limit. */
   Optional<NodeId> awaitedDrainedNode(SlotTask task) {
     SwarmView view = service.view();
-    return DataRepairs.awaitedHome(view, task.task())
+    LocalData data = new LocalData(view);
+    return data.awaitedHome(task.task())
         .filter(_ -> view.dataPolicy(service.service().spec()) instanceof DataPolicy.Never)
-        .map(new LocalData(view)::node)
+        .map(data::node)
         .filter(id -> view.node(id).filter(node -> node.value().isDrained()).isPresent());
   }
 

@@ -146,6 +146,17 @@ public record LocalData(SwarmView view) {
     return slot.of(List.of(user.source())).stream().findFirst();
   }
 
+  /** Returns the home for whose node the scheduler holds a task back. */
+  public Optional<SlotData.Home> awaitedHome(Task task) {
+    return view.shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
+        .findFirst()
+        .filter(
+            home ->
+                task.lacksNode()
+                    && String.valueOf(task.status().err())
+                        .startsWith("waiting for " + home.hostname() + " ("));
+  }
+
   /** Whether a volume is the copy that counts for one of its users. */
   public boolean isCurrent(VolumeRecord record, SlotUse user) {
     return record.original().isEmpty()

@@ -23,8 +23,8 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.Eligibility;
-import io.skep.orchestrator.data.DataRepairs;
 import io.skep.state.CanaryProgress;
+import io.skep.state.LocalData;
 import io.skep.state.Slot;
 import io.skep.state.SlotHistory;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   /** The task waits for the node with its data. The remedies that keep them come last. */
   private List<String> ofAbsentHome(Task task, Optional<NodeId> last) {
     List<String> next = new ArrayList<>();
-    Optional<SlotData.Home> home = DataRepairs.awaitedHome(inquiry.view(), task);
+    Optional<SlotData.Home> home = new LocalData(inquiry.view()).awaitedHome(task);
     home.filter(it -> !it.isNamed()).ifPresent(_ -> next.add(giveUpData(task)));
     NodeRemedies.ofFirst(inquiry, last.stream())
         .or(

@@ -9,7 +9,6 @@ import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
-import io.skep.model.spec.LocalVolumes;
 import io.skep.orchestrator.move.DataGroup;
 import io.skep.scheduler.MoveTargets;
 import io.skep.state.LocalData;
@@ -37,17 +36,6 @@ public record DataRepairs(LocalData data, Service service) {
     static Plan refused(String why) {
       return new Plan(List.of(), List.of(), why);
     }
-  }
-
-  /** Returns the home for whose node the scheduler holds a task back. */
-  public static Optional<SlotData.Home> awaitedHome(SwarmView view, Task task) {
-    return view.shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
-        .findFirst()
-        .filter(
-            home ->
-                task.lacksNode()
-                    && String.valueOf(task.status().err())
-                        .startsWith("waiting for " + home.hostname() + " ("));
   }
 
   /** Returns the copies with files that a slot has used, and does not use now; the latest first. */
@@ -130,7 +118,7 @@ public record DataRepairs(LocalData data, Service service) {
                         .formatted(copy.name(), copy.host().hostname())));
     List<Task> tasks = tasks();
     for (Task task : tasks) {
-      SlotData.Home home = awaitedHome(data.view(), task).orElse(null);
+      SlotData.Home home = data.awaitedHome(task).orElse(null);
       if (home != null
           && (slot == null || slot == task.slot())
           && tasks.stream()

@@ -30,7 +30,7 @@ import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.TrialSwarm;
-import io.skep.orchestrator.data.DataRepairs;
+import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +100,8 @@ public final class DeploymentForecast {
                           waiting.size(),
                           waiting.getFirst().status().err(),
                           missingDrivers(waiting.getFirst()),
-                          DataRepairs.awaitedHome(view, waiting.getFirst())
+                          new LocalData(view)
+                              .awaitedHome(waiting.getFirst())
                               .map(
                                   _ ->
                                       "; if the data are lost, follow it with: skep data start-empty "
