@@ -65,6 +65,13 @@ final class DataMovesTest {
         .get("/services")
         .forEach(it -> manager.skep("api", "DELETE", "/services/" + it.path("ID").asText()));
     await().atMost(LocalDaemon.SOON).until(() -> manager.get("/tasks").isEmpty());
+    // A cancelled move claims its volumes until the new node has discarded the copy.
+    await()
+        .atMost(LocalDaemon.SOON)
+        .until(
+            () ->
+                List.of("done", "failed")
+                    .containsAll(manager.get("/skep/v1/moves").findValuesAsText("phase")));
     available("a", "active");
   }
 
@@ -207,11 +214,9 @@ final class DataMovesTest {
   @ParameterizedTest
   @ValueSource(strings = {"it was cancelled", "the node was made active"})
   void aCancelledMoveLeavesTheNodeActiveAndItsTaskRunning(String how) throws IOException {
-    // A cancelled move claims its volume until the new node has discarded the copy.
-    String volume = how.contains("active") ? "ledgers" : "books";
-    write("a", volume, "one");
-    serve("shop", volume);
-    serve("report", volume, "{'ReplicatedJob':{}}");
+    write("a", "books", "one");
+    serve("shop", "books");
+    serve("report", "books", "{'ReplicatedJob':{}}");
     String task = manager.get("/tasks").findValuesAsText("ID").toString();
 
     manager.skep("drain", "--move-data", "--yes", "--detach", ids.get("a")).orThrow();
