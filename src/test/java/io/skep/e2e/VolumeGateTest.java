@@ -95,8 +95,12 @@ final class VolumeGateTest {
         .atMost(LIMIT)
         .untilAsserted(
             () -> assertThat(skep("health --services").orThrow()).doesNotContain("changing"));
-    assertThat(skep("data volumes").orThrow())
-        .containsPattern("db +\\S+ +filled +\\S+ .?i?B +db.1 +never");
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(skep("data volumes").orThrow())
+                    .containsPattern("db +\\S+ +filled +\\S+ .?i?B +db.1 +never"));
   }
 
   @Test
