@@ -1,7 +1,6 @@
 package io.skep.state;
 
 import io.skep.entity.task.Task;
-import io.skep.model.data.CopyState;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -31,15 +30,7 @@ public record KeptVolumes(LocalData data) {
 
   /** Returns the anonymous volumes with files that the slots of a service keep. */
   public List<VolumeRecord> keptFiles(String service) {
-    return data.of(service).stream()
-        .filter(record -> record.state() == CopyState.FILLED)
-        .filter(
-            record ->
-                data.needing(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.service().equals(service)
-                                && user.source().equals(AnonymousVolumes.SOURCE)))
+    return data.filledFor(service, (_, user) -> user.source().equals(AnonymousVolumes.SOURCE))
         .toList();
   }
 

@@ -7,6 +7,7 @@ import io.skep.model.DataHost;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
+import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +186,16 @@ public record LocalData(SwarmView view) {
   /** Returns the current users whose services would miss the volume, at 0 replicas too. */
   public List<SlotUse> needing(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::wants).toList();
+  }
+
+  /** Returns the volumes with files that a service needs, through a user that passes a test. */
+  public Stream<VolumeRecord> filledFor(String service, BiPredicate<VolumeRecord, SlotUse> which) {
+    return of(service).stream()
+        .filter(record -> record.state() == CopyState.FILLED)
+        .filter(
+            record ->
+                needing(record).stream()
+                    .anyMatch(user -> user.service().equals(service) && which.test(record, user)));
   }
 
   /** Whether the user's service exists, still has the mount, and does not do without its data. */

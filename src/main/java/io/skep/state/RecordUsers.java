@@ -85,16 +85,9 @@ public record RecordUsers(LocalData data) {
 
   /** Returns a volume with files for which a service, which is no job, has a task. */
   public Optional<VolumeRecord> runningWithFiles(String service) {
-    return data.of(service).stream()
-        .filter(record -> record.state() == CopyState.FILLED)
-        .filter(
-            record ->
-                data.needing(record).stream()
-                    .anyMatch(
-                        user ->
-                            user.service().equals(service)
-                                && !isJob(user)
-                                && data.tasks(record, user).anyMatch(Task::isRunning)))
+    return data.filledFor(
+            service,
+            (record, user) -> !isJob(user) && data.tasks(record, user).anyMatch(Task::isRunning))
         .findFirst();
   }
 }

@@ -69,9 +69,7 @@ public final class DataRisks {
     }
     LocalData data = new LocalData(view);
     String name = String.valueOf(next.name());
-    return data.of(name).stream()
-        .filter(record -> record.state() == CopyState.FILLED)
-        .filter(record -> data.needing(record).stream().anyMatch(it -> it.service().equals(name)))
+    return data.filledFor(name, (_, _) -> true)
         .filter(
             record -> {
               NodeId id = data.node(record.host());
