@@ -335,7 +335,8 @@ final class VolumeRecordFold {
     if (seen.state() == CopyState.FILLED && was.isFormer(seen.id())) {
       return was.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
     }
-    // Files on another disk are a restore only after a loss or a new join. Else they were there.
+    // A filled volume on another disk counts as a restore only after a recorded loss or a new join.
+    // Otherwise it is taken for a stale one that the disk already had.
     boolean isOtherDisk =
         was.state() == CopyState.FILLED
             && seen.state() == CopyState.FILLED

@@ -161,7 +161,7 @@ public final class NodeRoutes {
         .thenApply(_ -> ApiResponse.empty(200));
   }
 
-  /** A move that refuses has already drained the node, which this update has undone. */
+  /** Ignores a refusal: such a move has already drained the node, and the update undoes that. */
   private static CompletionStage<?> cancelMove(
       ActiveSwarm swarm, ApiRequest request, Optional<MoveId> move) {
     MoveCommand cancel = new MoveCommand.AbandonMove("the node was made active");
