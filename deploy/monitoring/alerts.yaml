@@ -56,6 +56,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate expires within a week. Run skep doctor."
+      - alert: SkepBackupOverdue
+        expr: skep_node_conditions{type="BackupOverdue"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backups of the swarm have stopped succeeding. Run skep health."
       - alert: SkepClockWrong
         expr: abs(skep_clock_ahead_seconds) > 3
         for: 5m

@@ -122,7 +122,8 @@ final class PayloadFiles {
   private static void write(Path file, byte[] bytes, FileTarget target, Confinement engine)
       throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      Path fresh = Files.write(next.temporary(), bytes);
+      next.out().write(bytes);
+      Path fresh = next.temporary();
       int uid = engine.users().onHost(number(target.uid()));
       int gid = engine.groups().onHost(number(target.gid()));
       if (!Objects.equals(Files.getAttribute(fresh, "unix:uid"), uid)

@@ -170,7 +170,7 @@ public final class PayloadKeys {
   private void save() throws IOException {
     Files.createDirectories(Directories.parent(file));
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      secretCipher.seal(tree.toBase64(), next.temporary());
+      secretCipher.seal(tree.toBase64(), next.out());
       wipeOld(file);
       if (Files.exists(file)) {
         Files.createLink(old(file), file);

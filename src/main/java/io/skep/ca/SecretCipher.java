@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -57,9 +55,8 @@ public final class SecretCipher {
   }
 
   /** Writes what {@link #seal} gives for the text with these parts, without a copy of all. */
-  void seal(Iterator<byte[]> parts, Path file) throws IOException {
-    try (OutputStream raw = Files.newOutputStream(file);
-        OutputStream out = Base64.getEncoder().wrap(raw)) {
+  void seal(Iterator<byte[]> parts, OutputStream file) throws IOException {
+    try (OutputStream out = Base64.getEncoder().wrap(file)) {
       Cipher cipher = withNewNonce();
       out.write(cipher.getIV());
       // CipherOutputStream would hide the errors of its last write.

@@ -68,10 +68,14 @@ public final class Main {
   public static void main(String[] arguments) {
     // In the command of a run, @file is meant for that command.
     boolean isRun = subcommand(arguments).equals("run");
-    System.exit(
-        commandLineFor(arguments)
-            .setExpandAtFiles(!isRun)
-            .execute(isRun ? Arguments.repaired(arguments) : arguments));
+    int status =
+        commandLineFor(arguments).setExpandAtFiles(!isRun).execute(Arguments.repaired(arguments));
+    if (status == 0 && Terminal.hasLostOutput()) {
+      System.err.println(
+          "skep: the standard output could not be written in full; is the disk full?");
+      status = FAILED;
+    }
+    System.exit(status);
   }
 
   /** Reading the annotations of all commands would take longer than most commands do. */

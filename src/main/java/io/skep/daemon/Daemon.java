@@ -199,7 +199,8 @@ public final class Daemon implements AutoCloseable {
     SwarmHost host = new SwarmHost(options, data, clock, system);
     started.push(host);
     EngineProxy engineProxy = EngineProxy.at(options.engine(), host.logins());
-    Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
+    Metrics metrics =
+        new Metrics(new DaemonMetrics(host::membership, options.settings(), host.backups()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
     host.onEntering(() -> entered.run());
     host.leadWith(outside(metrics, engineProxy, clients.engines()));
@@ -337,7 +338,12 @@ public final class Daemon implements AutoCloseable {
             sight)
         .addTo(routes);
     clients.addTo(routes, readers);
-    new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);
+    new BackupRoute(
+            host,
+            () -> manager(host).map(SwarmManager::backups),
+            () -> host.backups().saved(Instant.now()),
+            readers)
+        .addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
     return routes.build();
   }

@@ -8,6 +8,7 @@ import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.CertificateHealth;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -21,8 +22,10 @@ import java.util.function.Supplier;
 final class DaemonMetrics implements MetricsSource {
   private final Supplier<Optional<SwarmNode>> in;
   private final boolean nodesByState;
+  private final BackupWatch backups;
 
-  DaemonMetrics(Supplier<Optional<SwarmNode>> in, Settings settings) {
+  DaemonMetrics(Supplier<Optional<SwarmNode>> in, Settings settings, BackupWatch backups) {
+    this.backups = backups;
     this.in = in;
     this.nodesByState = settings.all().getBoolean("skep.metrics.nodes-by-state");
   }
@@ -52,6 +55,11 @@ final class DaemonMetrics implements MetricsSource {
         ahead,
         manager.replay(),
         manager.outlook());
+  }
+
+  @Override
+  public Optional<Instant> lastBackup() {
+    return backups.lastSaved();
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.skep.daemon;
 import io.skep.command.admission.FormatRules;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
+import io.skep.model.Feature;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,6 +13,12 @@ record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
     host.manager().ifPresent(swarm -> all.addAll(FormatRules.suspended(swarm.view().current())));
+    // A manager lists the conditions of all nodes, once the swarm records them.
+    if (host.manager()
+        .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
+        .isEmpty()) {
+      host.backups().overdue(Instant.now()).ifPresent(condition -> all.add(condition.message()));
+    }
     return all;
   }
 }

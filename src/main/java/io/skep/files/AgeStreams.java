@@ -12,7 +12,6 @@ import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.channels.WritableByteChannel;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class AgeStreams {
    *
    * @param recipients public keys, {@code age1...}
    */
-  public static OutputStream encrypting(WritableByteChannel file, List<String> recipients)
+  public static OutputStream encrypting(OutputStream file, List<String> recipients)
       throws IOException {
     try {
       List<RecipientStanzaWriter> writers = new ArrayList<>();
@@ -43,7 +42,8 @@ public final class AgeStreams {
         writers.add(X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(key));
       }
       return Channels.newOutputStream(
-          new StandardEncryptingChannelFactory().newEncryptingChannel(file, writers));
+          new StandardEncryptingChannelFactory()
+              .newEncryptingChannel(Channels.newChannel(file), writers));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException("cannot encrypt: " + e.getMessage(), e);
     }

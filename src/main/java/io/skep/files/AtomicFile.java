@@ -6,7 +6,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,11 +19,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Replaces a file through a temporary one, so that readers see the old content or the new, never a
- * mix. For content that is no array, {@link #open} one, write to {@link #temporary}, and {@link
- * #commit}; closing it before that keeps the old content.
+ * mix. For content that is no array, {@link #open} one, write to {@link #out}, and {@link #commit};
+ * closing it before that keeps the old content.
+ *
+ * <p>The content goes through one descriptor, which is closed before the rename. A mounted bucket
+ * uploads a file when a descriptor is closed, so a second one would replace the content later.
+ * Files outside of the data directory may be on such a mount, and are therefore read back before
+ * and after the rename.
  *
  * <p>The directory must exist, so that a late write cannot bring back one that was removed.
  */
@@ -37,10 +47,15 @@ public final class AtomicFile implements Closeable {
   private final Path file;
   private final Path temporary;
   private final FileChannel channel;
+  private final boolean readsBack;
+  private final CRC32C checksum = new CRC32C();
+  private long size;
 
-  private AtomicFile(Path file, Path temporary, String permissions) throws IOException {
+  private AtomicFile(Path file, Path temporary, String permissions, boolean readsBack)
+      throws IOException {
     this.file = file;
     this.temporary = temporary;
+    this.readsBack = readsBack;
     this.channel =
         FileChannel.open(
             temporary,
@@ -52,15 +67,23 @@ public final class AtomicFile implements Closeable {
   public static void replace(Path file, byte[] content, String permissions) throws IOException {
     synchronized (LOCKS.get(Math.floorMod(file.hashCode(), LOCKS.size()))) {
       try (AtomicFile next = open(file, permissions)) {
-        Files.write(next.temporary, content);
+        next.out().write(content);
         next.commit();
       }
     }
   }
 
+  /** Replaces the content of a private file for a command; see {@link #openForUser}. */
+  public static void replaceForUser(Path file, byte[] content) throws IOException {
+    try (AtomicFile next = openForUser(file)) {
+      next.out().write(content);
+      next.commit();
+    }
+  }
+
   /** Begins to replace a file of the daemon. One file must have only one writer at a time. */
   public static AtomicFile open(Path file, String permissions) throws IOException {
-    return new AtomicFile(file, temporaryOf(file), permissions);
+    return new AtomicFile(file, temporaryOf(file), permissions, false);
   }
 
   /**
@@ -68,9 +91,9 @@ public final class AtomicFile implements Closeable {
    * any other may be taken by the user, and is deleted also if the command is interrupted.
    */
   public static AtomicFile openForUser(Path file) throws IOException {
-    Path temporary = Files.createTempFile(Directories.parent(file), ".skep-", ".part");
+    Path temporary = Directories.parent(file).resolve(".skep-" + UUID.randomUUID() + ".part");
     temporary.toFile().deleteOnExit();
-    return new AtomicFile(file, temporary, PRIVATE);
+    return new AtomicFile(file, temporary, PRIVATE, true);
   }
 
   /**
@@ -79,7 +102,7 @@ public final class AtomicFile implements Closeable {
    */
   public static AtomicFile openShared(Path file, String permissions) throws IOException {
     Path own = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
-    return new AtomicFile(file, temporaryOf(own), permissions);
+    return new AtomicFile(file, temporaryOf(own), permissions, true);
   }
 
   /** The temporary file of {@link #open}. The next write reuses one that a crash has left. */
@@ -87,31 +110,76 @@ public final class AtomicFile implements Closeable {
     return file.resolveSibling(file.getFileName() + ".new");
   }
 
-  /** The empty file to which the caller writes the new content. */
+  /** The file with the new content. Callers may read it or set its attributes, but not write it. */
   public Path temporary() {
     return temporary;
   }
 
-  /** Puts the new content on the disk, without replacing the old yet. */
+  /** Returns an unbuffered stream for the new content. Closing it has no effect. */
+  public OutputStream out() {
+    OutputStream disk = Channels.newOutputStream(channel);
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value});
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        disk.write(bytes, offset, length);
+        checksum.update(bytes, offset, length);
+        size += length;
+      }
+    };
+  }
+
+  /** Ends the new content and puts it on the disk, without replacing the old yet. */
   public void sync() throws IOException {
-    channel.force(true);
+    if (channel.isOpen()) {
+      channel.force(true);
+      channel.close();
+      readBack(temporary);
+    }
   }
 
   /** Replaces the file without a sync, which suits files in memory and caches that are checked. */
   public void rename() throws IOException {
+    channel.close();
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Replaces the file so that the new content survives a power cut. */
   public void commit() throws IOException {
     sync();
-    Directories.move(temporary, file);
+    rename();
+    try {
+      Directories.sync(Directories.parent(file));
+    } catch (AccessDeniedException _) {
+      // A directory that users may only write to cannot be opened, and so not be synced.
+    }
+    readBack(file); // A mounted bucket renames a file by copying it.
+  }
+
+  private void readBack(Path path) throws IOException {
+    if (!readsBack) {
+      return;
+    }
+    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(path), new CRC32C())) {
+      long found = in.transferTo(OutputStream.nullOutputStream());
+      if (found != size || in.getChecksum().getValue() != checksum.getValue()) {
+        throw new IOException(
+            "%s was not read back as it was written: it has %s (expected: the %d bytes written)"
+                .formatted(file, found == size ? "other content" : found + " bytes", size));
+      }
+    }
   }
 
   /** Deletes the temporary file if it is still there, as after a write to a full disk. */
   @Override
   public void close() throws IOException {
-    try (channel) {
+    try {
+      channel.close();
+    } finally {
       Files.deleteIfExists(temporary);
     }
   }

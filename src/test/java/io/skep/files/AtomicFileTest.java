@@ -47,7 +47,7 @@ final class AtomicFileTest {
   void theOldContentStaysUntilTheCommit() throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
       assertThat(permissions(next.temporary())).isEqualTo("rw-------");
-      Files.writeString(next.temporary(), "new");
+      next.out().write("new".getBytes(UTF_8));
       next.sync();
       assertThat(file).hasContent("old");
       next.commit();
@@ -60,7 +60,7 @@ final class AtomicFileTest {
   @Test
   void aFailedWriteLeavesOnlyTheOldFile() throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      Files.writeString(next.temporary(), "half");
+      next.out().write("half".getBytes(UTF_8));
     }
     assertThat(file).hasContent("old");
     assertThat(all()).containsExactly(file);
@@ -85,7 +85,7 @@ final class AtomicFileTest {
   void aCommandLeavesTheOtherFilesOfTheUserAlone() throws IOException {
     Path other = Files.writeString(folder.resolve("state.new"), "mine");
     try (AtomicFile next = AtomicFile.openForUser(file)) {
-      Files.writeString(next.temporary(), "new");
+      next.out().write("new".getBytes(UTF_8));
       next.commit();
     }
     assertThat(file).hasContent("new");
@@ -119,5 +119,30 @@ final class AtomicFileTest {
     Directories.delete(tree);
     Directories.delete(tree);
     assertThat(all()).containsExactly(file);
+  }
+
+  @Test
+  void aFileThatIsNotReadBackReplacesNothing() throws IOException {
+    for (String stored : List.of("", "ne", "NEW", "newer")) {
+      try (AtomicFile next = AtomicFile.openForUser(file)) {
+        next.out().write("new".getBytes(UTF_8));
+        Files.writeString(next.temporary(), stored);
+        assertThatThrownBy(next::commit)
+            .hasMessageContaining("was not read back as it was written");
+      }
+      assertThat(file).hasContent("old");
+      assertThat(all()).containsExactly(file);
+    }
+  }
+
+  @Test
+  void aFileThatChangesWithItsNameIsNoSuccess() throws IOException {
+    try (AtomicFile next = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
+      next.out().write("new".getBytes(UTF_8));
+      next.sync();
+      Files.writeString(next.temporary(), "");
+      assertThatThrownBy(next::commit)
+          .hasMessageEndingWith("it has 0 bytes (expected: the 3 bytes written)");
+    }
   }
 }

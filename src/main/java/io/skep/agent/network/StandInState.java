@@ -8,6 +8,7 @@ import io.skep.agent.network.Mesh.PublishedPort;
 import io.skep.files.AtomicFile;
 import io.skep.protocol.NetworkUpdate;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -77,7 +78,7 @@ record StandInState(
   /** Replaces a file in one step, without a sync: it is of no use after a restart of the host. */
   static void replace(Path file, String content) throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      Files.writeString(next.temporary(), content);
+      next.out().write(content.getBytes(StandardCharsets.UTF_8));
       next.rename();
     }
   }

@@ -18,6 +18,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -35,11 +36,22 @@ public final class BackupRoute {
 
   private final SwarmLifecycle host;
   private final Supplier<Optional<LiveBackup>> backups;
+  private final Runnable saved;
   private final Gate gate;
   private final Executor reader;
 
-  /** Creates the route; the executor must allow blocking. */
-  public BackupRoute(SwarmLifecycle host, Supplier<Optional<LiveBackup>> backups, Executor reader) {
+  /**
+   * Creates the routes.
+   *
+   * @param saved is called when a client reports that it has stored a backup
+   * @param reader must allow blocking
+   */
+  public BackupRoute(
+      SwarmLifecycle host,
+      Supplier<Optional<LiveBackup>> backups,
+      Runnable saved,
+      Executor reader) {
+    this.saved = saved;
     this.backups = backups;
     this.host = host;
     this.gate = new Gate(host);
@@ -52,6 +64,9 @@ public final class BackupRoute {
         "/skep/v1/backup",
         request ->
             Gate.upToDate(host).handleAsync((known, behind) -> answer(request, behind), reader));
+    routes.post(
+        "/skep/v1/backup/saved",
+        _ -> CompletableFuture.runAsync(saved, reader).thenApply(_ -> ApiResponse.empty(204)));
   }
 
   /** Catching up is tried even if stale data is allowed, since it usually succeeds. */

@@ -104,6 +104,16 @@ public final class Metrics {
     managers();
     clocks();
     certificates();
+    GaugeWithCallback.builder()
+        .name("skep_backup_last_success_timestamp_seconds")
+        .help(
+            "When the last backup through this node was saved and read back, in seconds since 1970")
+        .callback(
+            sample ->
+                measured
+                    .lastBackup()
+                    .ifPresent(time -> sample.call((double) time.getEpochSecond())))
+        .register(registry);
     CounterWithCallback.builder()
         .name("skep_network_repairs_total")
         .help("Network settings of this host that others had changed and this daemon corrected")

@@ -21,6 +21,11 @@ public interface MetricsSource {
   /** How many network settings of this host were corrected since the start. */
   long networkRepairs();
 
+  /** When the last backup through this daemon was saved; empty if none was. */
+  default Optional<Instant> lastBackup() {
+    return Optional.empty();
+  }
+
   /** Whether {@code skep_nodes} has a series for each state, or one for all as in 0.1.0. */
   default boolean nodesByState() {
     return true;

@@ -105,6 +105,13 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return next > last ? Optional.empty() : Optional.of(next + " to " + last);
   }
 
+  /** Returns the oldest piece whose file has no content. */
+  public Optional<Piece> firstEmpty() {
+    return chain().stream()
+        .filter(piece -> directory.resolve(piece.name()).toFile().length() == 0)
+        .findFirst();
+  }
+
   /** Returns the piece that ends nearest before an event. */
   Optional<Piece> before(long index) {
     return pieces.stream()

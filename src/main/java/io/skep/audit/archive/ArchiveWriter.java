@@ -11,19 +11,15 @@ import io.skep.files.AgeStreams;
 import io.skep.files.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 
 /**
  * Adds pieces to an archive. It never changes or deletes another file there.
@@ -93,8 +89,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
     Path file = directory.resolve(piece.name());
     deleteUnfinished();
     try (AtomicFile next = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
-      try (FileChannel channel = FileChannel.open(next.temporary(), StandardOpenOption.WRITE);
-          OutputStream out = AgeStreams.encrypting(channel, keys)) {
+      try (OutputStream out = AgeStreams.encrypting(next.out(), keys)) {
         for (Optional<byte[]> bytes = export.get(); bytes.isPresent(); bytes = export.get()) {
           out.write(bytes.get());
         }
@@ -107,12 +102,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
               List.of(own.getPrivate().toString()),
               piece,
               in -> ExportVerifier.verify(in, List.of(), whole, progress));
-      // A mounted bucket renames a file by copying it.
-      long verified = checksum(next.temporary());
       next.commit();
-      if (checksum(file) != verified) {
-        throw new ForgedException(piece + " has changed with its name");
-      }
     } catch (ForgedException e) {
       throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
     }
@@ -123,13 +113,6 @@ public record ArchiveWriter(Path directory, Path recipients) {
       for (Path file : files) {
         Files.deleteIfExists(file);
       }
-    }
-  }
-
-  private static long checksum(Path file) throws IOException {
-    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
-      in.transferTo(OutputStream.nullOutputStream());
-      return in.getChecksum().getValue();
     }
   }
 

@@ -2,6 +2,7 @@ package io.skep.audit.retention;
 
 import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.ArchiveWriter;
+import io.skep.audit.archive.Piece;
 import io.skep.audit.eventtree.TreeUnavailableException;
 import io.skep.command.Commands;
 import io.skep.command.admission.FormatRules;
@@ -123,8 +124,14 @@ public final class Retention {
 
   /** Missing pieces do not stop the archive, as the disks of the managers would fill up. */
   private Optional<String> missing(Path directory) throws IOException {
-    Optional<String> gap =
-        Archive.at(directory, List.of()).gap(view.current().horizon().archived());
+    Archive archive = Archive.at(directory, List.of());
+    Optional<Piece> empty = archive.firstEmpty();
+    if (empty.isPresent()) {
+      return Optional.of(
+          "%s in %s has 0 bytes (expected: put a copy back; if there is none, move it and the earlier pieces to another directory)"
+              .formatted(empty.get(), directory));
+    }
+    Optional<String> gap = archive.gap(view.current().horizon().archived());
     if (gap.isEmpty()) {
       nextListing = System.nanoTime() + LISTING.toNanos();
     }

@@ -15,6 +15,7 @@ import io.skep.files.TextFile;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -343,10 +344,7 @@ public final class AccessCommand {
 
   private static void save(Path file, String text) throws IOException {
     Files.createDirectories(Directories.parent(file));
-    try (AtomicFile next = AtomicFile.openForUser(file)) {
-      Files.writeString(next.temporary(), text);
-      next.commit();
-    }
+    AtomicFile.replaceForUser(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static List<String> orNone(@Nullable List<String> given) {

@@ -83,11 +83,8 @@ public final class ExportCommand implements Callable<Integer> {
           "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE]"
               + " [--allow-stale])");
     }
-    try (AtomicFile next = AtomicFile.openForUser(file)) {
-      Verified verified = saveAheadOfArchive(next.temporary());
-      next.sync();
-      next.rename(); // commit() would fail in a directory that the user cannot read
-      VerifyCommand.print(spec, apiClientOptions.json, verified, 0);
+    try {
+      VerifyCommand.print(spec, apiClientOptions.json, saveAheadOfArchive(file), 0);
       return 0;
     } catch (ConnectionClosedException e) {
       throw new CommandFailed(
@@ -132,10 +129,10 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** An export breaks off if the events that it is about to read move to the archive. */
-  private Verified saveAheadOfArchive(Path part) throws IOException {
+  private Verified saveAheadOfArchive(Path place) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return save(part);
+        return save(place);
       } catch (ConnectionClosedException e) {
         if (attempt == ATTEMPTS) {
           throw e;
@@ -144,16 +141,17 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private Verified save(Path part) throws IOException {
-    try (ApiClient apiClient = apiClientOptions.stream();
+  private Verified save(Path place) throws IOException {
+    try (AtomicFile next = AtomicFile.openForUser(place);
+        ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open("/skep/v1/export");
-        OutputStream out = Files.newOutputStream(part);
-        InputStream in = new Copying(response.getBody(), out);
+        InputStream in = new Copying(response.getBody(), next.out());
         ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
       Verified verified =
           ExportVerifier.verify(
               in, List.of(), null, (events, all) -> progress.events("saved", events, all));
       in.transferTo(OutputStream.nullOutputStream());
+      next.commit();
       return verified;
     } catch (ForgedException e) {
       throw new CommandFailed("nothing was saved in " + file + ": " + e.getMessage());

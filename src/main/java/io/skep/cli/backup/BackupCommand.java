@@ -93,6 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
       recipients.add(pair.getPublic().toString());
       result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
     }
+    BackupMounts mounts = BackupMounts.ofUser();
     try (ApiClient api = options.stream();
         Response response =
             api.send(
@@ -100,6 +101,7 @@ public final class BackupCommand implements Callable<Integer> {
                 "/skep/v1/backup",
                 PlainJson.MAPPER.writeValueAsString(Map.of("recipients", recipients)),
                 allowStale ? Map.of(STALE, "allowed") : Map.of())) {
+      mounts.requireMounted(target.directory());
       boolean stale = response.getHeader(STALE) != null;
       Saved saved = target.save(response.getBody(), kind(stale, result.has("key")), Instant.now());
       result
@@ -108,13 +110,39 @@ public final class BackupCommand implements Callable<Integer> {
           .put("stale", stale);
       // The key comes first: whatever fails later, the backup must not be left without it.
       options.print(spec, result, out -> print(result, out));
-      if (keep != null && !stale) {
-        target.prune(saved, keep);
+      if (result.has("key") && System.out.checkError()) {
+        target.discard(saved);
+        throw new CommandFailed(
+            "no backup was kept, as its key could not be written to the standard output");
+      }
+      if (!stale) {
+        report(api, mounts, target);
+        if (keep != null) {
+          target.prune(saved, keep);
+        }
       }
       warn(stale, saved.earlier());
       return 0;
     } catch (IOException e) {
       throw new CommandFailed("backup to " + place + ": " + e);
+    }
+  }
+
+  /** Notes the success for later checks. The backup is whole even if that fails. */
+  private void report(ApiClient api, BackupMounts mounts, BackupPlace target) {
+    PrintWriter err = spec.commandLine().getErr();
+    try {
+      mounts.remember(target.directory());
+    } catch (IOException e) {
+      err.println("skep: warning: a later backup will not notice if this mount is missing: " + e);
+    }
+    try {
+      api.send(Request.Method.POST, "/skep/v1/backup/saved", "{}", Map.of()).close();
+    } catch (CommandFailed e) {
+      // Daemons before 0.5.0 lack the route.
+      if (e.status() != 404) {
+        err.println("skep: warning: 'skep health' will not count this backup: " + e.getMessage());
+      }
     }
   }
 

@@ -2,13 +2,14 @@ package io.skep.cli.backup;
 
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -63,31 +64,29 @@ final class BackupPlace {
     }
   }
 
-  /** Saves a backup. Nothing changes until it is whole and on the disk. */
+  /** Saves a backup. No earlier one is deleted until it has been read back under its name. */
   Saved save(InputStream backup, Kind kind, Instant now) throws IOException {
     Path file = isFolder ? unused("skep-", now, kind == Kind.STALE ? ".stale.age" : ".age") : place;
-    try (AtomicFile next = AtomicFile.openForUser(file);
-        OutputStream out = Files.newOutputStream(next.temporary())) {
-      backup.transferTo(out);
+    try (AtomicFile next = AtomicFile.openForUser(file)) {
+      backup.transferTo(next.out());
       next.sync();
-      Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(kind) : null;
+      boolean replacesBackup = Files.exists(file) && isBackup(file);
+      Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(replacesBackup) : null;
       next.commit();
+      if (earlier != null && replacesBackup && kind == Kind.ROUTINE) {
+        earlier =
+            Files.move(
+                earlier,
+                folder.resolve(place.getFileName() + PREVIOUS),
+                StandardCopyOption.ATOMIC_MOVE);
+      }
       return new Saved(file, earlier);
     }
   }
 
-  private Path setAside(Kind kind) throws IOException {
-    String name = place.getFileName() + ".";
+  private Path setAside(boolean isBackup) throws IOException {
     Instant written = Files.getLastModifiedTime(place).toInstant();
-    Path aside;
-    if (!isBackup(place)) {
-      aside = unused(name, written, ".replaced");
-    } else if (kind == Kind.ROUTINE) {
-      aside = folder.resolve(place.getFileName() + PREVIOUS);
-      Files.deleteIfExists(aside);
-    } else {
-      aside = unused(name, written, "");
-    }
+    Path aside = unused(place.getFileName() + ".", written, isBackup ? "" : ".replaced");
     try {
       // Unlike a move, this leaves no moment in which the name has no backup.
       return Files.createLink(aside, place);
@@ -110,7 +109,24 @@ final class BackupPlace {
         .orElseThrow();
   }
 
-  /** Deletes all but so many backups. The new one stays even if the clock has gone back. */
+  /** Deletes a backup that was just saved, and gives its name back to the earlier file. */
+  void discard(Saved saved) throws IOException {
+    if (saved.earlier() == null) {
+      Files.delete(saved.file());
+    } else {
+      Directories.move(saved.earlier(), saved.file());
+    }
+  }
+
+  /** Returns the directory in which the backup is saved. */
+  Path directory() {
+    return folder;
+  }
+
+  /**
+   * Deletes all but so many backups. The new one stays even if the clock has gone back. An empty
+   * file is no backup, and so does not count among those to keep.
+   */
   void prune(Saved saved, int keep) throws IOException {
     Pattern names =
         Pattern.compile(
@@ -121,7 +137,7 @@ final class BackupPlace {
       for (Path old :
           files
               .filter(each -> names.matcher(String.valueOf(each.getFileName())).matches())
-              .filter(each -> !each.equals(saved.file()))
+              .filter(each -> !each.equals(saved.file()) && each.toFile().length() > 0)
               .sorted(Comparator.reverseOrder())
               .skip(keep - 1L)
               .toList()) {

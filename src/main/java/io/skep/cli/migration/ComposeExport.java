@@ -2,13 +2,16 @@ package io.skep.cli.migration;
 
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.files.AtomicFile;
 import io.skep.migration.compose.ComposeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and saves a {@link ComposeFile}. */
@@ -39,12 +42,21 @@ public final class ComposeExport {
     }
   }
 
-  /** Only the owner may read a new file, as variables may be secret. */
+  /**
+   * Only the owner may read a new file, as variables may be secret. An existing one keeps its mode.
+   * A link, device or pipe, such as {@code /dev/stdout}, is written to and not replaced.
+   */
   private static void write(Path file, byte[] content) throws IOException {
     if (Files.notExists(file)) {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      AtomicFile.replaceForUser(file, content);
+    } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+      AtomicFile.replaceForUser(file, content);
+      if (!Files.getPosixFilePermissions(file).equals(mode)) {
+        Files.setPosixFilePermissions(file, mode);
+      }
+    } else {
+      Files.write(file, content);
     }
-    Files.write(file, content);
   }
 }

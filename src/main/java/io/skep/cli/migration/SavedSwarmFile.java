@@ -1,16 +1,12 @@
 package io.skep.cli.migration;
 
-import com.exceptionfactory.jagged.RecipientStanzaReader;
-import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
-import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
-import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
-import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AgeKeys;
+import io.skep.files.AgeStreams;
 import io.skep.files.AtomicFile;
 import io.skep.model.json.PlainJson;
 import io.skep.model.json.SpecJson;
@@ -18,15 +14,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.util.ArrayList;
 import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -46,13 +39,7 @@ record SavedSwarmFile(Path file, Path key) {
   SavedSwarm read() {
     List<String> keys = keys();
     try (FileChannel channel = FileChannel.open(file)) {
-      List<RecipientStanzaReader> readers = new ArrayList<>();
-      for (String each : keys) {
-        readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(each));
-      }
-      InputStream plain =
-          Channels.newInputStream(
-              new StandardDecryptingChannelFactory().newDecryptingChannel(channel, readers));
+      InputStream plain = AgeStreams.decrypting(channel, keys);
       JsonNode json = PlainJson.MAPPER.readTree(plain.readAllBytes());
       if (json.path(VERSION_FIELD).asInt() != VERSION) {
         throw new CommandFailed(
@@ -60,10 +47,7 @@ record SavedSwarmFile(Path file, Path key) {
                 .formatted(file, json.path(VERSION_FIELD).asInt(), VERSION));
       }
       return SpecJson.read(json, SavedSwarm.class);
-    } catch (IOException
-        | GeneralSecurityException
-        | IllegalArgumentException
-        | BufferUnderflowException e) {
+    } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
       throw new CommandFailed(
           Files.isReadable(file)
               ? "%s does not open with the key in %s (expected: a whole file of 'skep migrate plan')"
@@ -76,16 +60,7 @@ record SavedSwarmFile(Path file, Path key) {
   void write(SavedSwarm swarm) {
     ObjectNode json = ((ObjectNode) SpecJson.tree(swarm)).put(VERSION_FIELD, VERSION);
     try (AtomicFile next = AtomicFile.openForUser(file)) {
-      String recipient = recipient();
-      try (FileChannel channel = FileChannel.open(next.temporary(), StandardOpenOption.WRITE);
-          OutputStream plain =
-              Channels.newOutputStream(
-                  new StandardEncryptingChannelFactory()
-                      .newEncryptingChannel(
-                          channel,
-                          List.of(
-                              X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(
-                                  recipient))))) {
+      try (OutputStream plain = AgeStreams.encrypting(next.out(), List.of(recipient()))) {
         plain.write(PlainJson.MAPPER.writeValueAsBytes(json));
       }
       next.commit();
@@ -97,8 +72,8 @@ record SavedSwarmFile(Path file, Path key) {
   private String recipient() throws IOException, GeneralSecurityException {
     if (!Files.exists(key)) {
       KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
-      AtomicFile.replace(
-          key, (pair.getPrivate() + "\n").getBytes(StandardCharsets.US_ASCII), AtomicFile.PRIVATE);
+      AtomicFile.replaceForUser(
+          key, (pair.getPrivate() + "\n").getBytes(StandardCharsets.US_ASCII));
     }
     byte[] secret = keys().getFirst().getBytes(StandardCharsets.US_ASCII);
     return new X25519KeyFactory().translateKey(new SecretKeySpec(secret, "X25519")).toString();

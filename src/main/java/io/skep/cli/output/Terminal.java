@@ -2,9 +2,13 @@ package io.skep.cli.output;
 
 import io.skep.model.display.PlainText;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -20,6 +24,10 @@ import picocli.CommandLine.ParseResult;
  * line feeds. With {@code --json} all methods keep them, as JSON has escaped those in its strings.
  */
 public final class Terminal extends PrintWriter {
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFIFO = 0010000;
+  private static final int S_IFSOCK = 0140000;
+
   private final PrintWriter raw;
   private final boolean isJson;
 
@@ -54,6 +62,17 @@ public final class Terminal extends PrintWriter {
   public static boolean isAttached() {
     Console console = System.console();
     return console != null && console.isTerminal();
+  }
+
+  /** Whether output was lost, other than by a reader that has ended early, as {@code head} does. */
+  public static boolean hasLostOutput() {
+    try {
+      return System.out.checkError()
+          && !Set.of(S_IFIFO, S_IFSOCK)
+              .contains((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & S_IFMT);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** Returns where text for people goes: with {@code --json}, that is the standard error. */

@@ -12,6 +12,7 @@ import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.tracing.Tracing;
 import io.skep.audit.trail.TrailConfig;
+import io.skep.diagnosis.health.BackupWatch;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.leader.TermActors;
@@ -122,6 +123,7 @@ public record Settings(
       var _ = CleanupSettings.of(all);
       var _ = LoginSettings.of(all);
       var _ = VolumeSettings.of(all);
+      var _ = BackupWatch.maxAge(all);
       var _ = discovery();
       var _ = tlsAddress();
       String traces = all.getString("skep.traces.endpoint");

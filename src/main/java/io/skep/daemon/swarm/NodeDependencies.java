@@ -4,6 +4,7 @@ import io.skep.agent.ApiSockets;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.http.ForwardedApi;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.diagnosis.health.BackupWatch;
 import io.skep.leader.Duties;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.protocol.login.NodeLogins;
@@ -27,6 +28,7 @@ record NodeDependencies(
     @Nullable ApiSockets sockets,
     NodeImages images,
     NodeLogins logins,
+    BackupWatch backups,
     Consumer<NodeRole> renewed) {
 
   /** Returns where {@code skep migrate} keeps this host's way back to Docker Swarm. */

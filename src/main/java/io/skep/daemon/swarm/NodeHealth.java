@@ -6,6 +6,7 @@ import io.skep.agent.volume.NodeVolumes;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.ManagerConnections;
+import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.model.NodeId;
@@ -62,6 +63,11 @@ record NodeHealth(
   @Override
   public Optional<String> addressTrouble() {
     return node.address().trouble();
+  }
+
+  @Override
+  public BackupWatch backups() {
+    return daemon.backups();
   }
 
   @Override

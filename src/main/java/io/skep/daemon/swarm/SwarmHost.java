@@ -17,6 +17,7 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.ca.UnlockKey;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
@@ -64,6 +65,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private final SwarmListeners swarmListeners = new SwarmListeners();
   private final NodeImages images;
   private final NodeLogins logins;
+  private final BackupWatch backups;
   private volatile @Nullable SwarmNode swarmNode;
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
@@ -82,6 +84,9 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     this.clock = clock;
     this.images = new NodeImages(options.containers().images(), options.dataDir(), clock);
     this.logins = new NodeLogins(LoginSettings.of(options.settings().all()));
+    this.backups =
+        new BackupWatch(
+            options.dataDir(), BackupWatch.TIMER, options.settings().all(), clock.instant());
     this.swarmJoiner =
         new SwarmJoiner(
             options,
@@ -89,6 +94,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
             system,
             new SwarmJoiner.SwarmOperations(
                 this::requireOutside, this::enter, this::leave, this::around, this::later));
+  }
+
+  /** Returns the watch over the backups that are made through this daemon. */
+  public BackupWatch backups() {
+    return backups;
   }
 
   /** Sets the API that executes requests forwarded by other managers. Must be called first. */
@@ -140,6 +150,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         sockets,
         images,
         logins,
+        backups,
         role -> later(() -> takeRole()));
   }
 

@@ -71,6 +71,7 @@ public final class ComponentHealth {
       // One host's firewall gives it to all nodes, which a load balancer must not all drop.
       case OVERLAY_BLOCKED -> Optional.empty();
       case ENGINE_UNAVAILABLE,
+          BACKUP_OVERDUE,
           ADDRESS_CHANGED,
           DUPLICATE_IDENTITY,
           LEADER_BEHIND,

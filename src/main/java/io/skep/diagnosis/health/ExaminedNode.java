@@ -37,6 +37,9 @@ public interface ExaminedNode {
   /** How this host has lost its advertised address, with the remedy; empty if it has it. */
   Optional<String> addressTrouble();
 
+  /** The backups that are made through this node. */
+  BackupWatch backups();
+
   /** The directory with this node's files. */
   Path dataDirectory();
 

@@ -28,7 +28,8 @@ public final class HostConditions {
                     .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
                 clock(node),
                 drivers(node.driverTroubles()),
-                node.networkTrouble().map(HostConditions::networksUnsupported))
+                node.networkTrouble().map(HostConditions::networksUnsupported),
+                node.backups().overdue(now))
             .flatMap(Optional::stream);
     return Stream.concat(ofHost, node.packetLoss().stream()).toList();
   }

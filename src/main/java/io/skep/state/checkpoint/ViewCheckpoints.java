@@ -236,8 +236,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     CheckpointFile file = CheckpointFile.in(folder, view.index(), latest);
     Deflater fast = new Deflater(Deflater.BEST_SPEED);
     try (AtomicFile next = AtomicFile.open(file.path(), AtomicFile.PUBLIC)) {
-      try (OutputStream disk = Files.newOutputStream(next.temporary());
-          OutputStream sealed = SealedBlocks.writer(disk, file.name(), cipher);
+      try (OutputStream sealed = SealedBlocks.writer(next.out(), file.name(), cipher);
           DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(sealed, fast))) {
         out.writeUTF(lastEvent(view.index()));
         ViewFormat.write(view, out);

@@ -167,6 +167,14 @@ paths:
             no leader confirms that this manager has all events, and the request lacks the header
             X-Skep-Stale: allowed
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  /skep/v1/backup/saved:
+    post:
+      operationId: confirmBackup
+      tags: [Operations]
+      summary: Reports that a backup was stored and read back, which ends the condition BackupOverdue
+      responses:
+        "204":
+          description: this node has noted the time
 components:
   schemas:
     DataQuery:

@@ -467,6 +467,7 @@ final class AnswersTest {
     api.post(SKEP + "/migration/finish");
     String recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();
     api.post(SKEP + "/backup", "{'recipients':['%s']}".formatted(recipient));
+    api.post(SKEP + "/backup/saved", "{}");
     for (String path :
         List.of(
             "key",

@@ -61,7 +61,9 @@ public record NodeCondition(
     /** The way to another node loses packets of the size that a network uses. */
     LARGE_PACKETS_LOST("LargePacketsLost", "large packets lost", Blocks.NOTHING),
     /** The host lacks what overlay networks need; its tasks run without them. */
-    NETWORK_UNSUPPORTED("NetworkUnsupported", "networks unsupported", Blocks.NOTHING);
+    NETWORK_UNSUPPORTED("NetworkUnsupported", "networks unsupported", Blocks.NOTHING),
+    /** Backups are set up on the node, but none has succeeded in time. */
+    BACKUP_OVERDUE("BackupOverdue", "backup overdue", Blocks.NOTHING);
 
     private final String text;
     private final String summary;

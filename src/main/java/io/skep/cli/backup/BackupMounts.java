@@ -1,0 +1,89 @@
+package io.skep.cli.backup;
+
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
+import io.skep.files.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Remembers on which mount each directory was when a backup was last saved there. If that mount
+ * goes away, the same path leads to the disk below it, where a backup would be saved unnoticed.
+ *
+ * @param file has a line for each directory, with a tab and its mount point
+ */
+record BackupMounts(Path file) {
+  private static final int MAX_DIRECTORIES = 100;
+
+  /** Returns those of the current user. */
+  static BackupMounts ofUser() {
+    String state = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
+    String home =
+        Objects.requireNonNullElse(System.getenv("HOME"), System.getProperty("user.home"));
+    return new BackupMounts(
+        (state.isEmpty() ? Path.of(home, ".local", "state") : Path.of(state))
+            .resolve("skep/backup-mounts"));
+  }
+
+  /** Throws {@link CommandFailed} if the mount that the directory was on is not there. */
+  void requireMounted(Path directory) throws IOException {
+    Path now = mountPoint(directory);
+    for (String line : lines()) {
+      if (line.startsWith(key(directory))) {
+        Path before = Path.of(line.substring(key(directory).length()));
+        if (!before.equals(now) && before.startsWith(now)) {
+          throw new CommandFailed(
+              ("no backup was made: nothing is mounted on %s, where the earlier backups are"
+                      + " (expected: mount it; to use the disk below it instead, delete its line"
+                      + " in %s)")
+                  .formatted(before, file));
+        }
+      }
+    }
+  }
+
+  /** Remembers the present mount of a directory. */
+  void remember(Path directory) throws IOException {
+    Path mount = mountPoint(directory);
+    String own = key(directory) + mount;
+    List<String> known = lines();
+    if (mount.getParent() == null || known.contains(own) || own.lines().count() > 1) {
+      return;
+    }
+    String text =
+        Stream.concat(Stream.of(own), known.stream().filter(it -> !it.startsWith(key(directory))))
+            .limit(MAX_DIRECTORIES)
+            .collect(Collectors.joining("\n", "", "\n"));
+    Files.createDirectories(Directories.parent(file));
+    AtomicFile.replaceForUser(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String key(Path directory) {
+    return directory.normalize() + "\t";
+  }
+
+  private List<String> lines() throws IOException {
+    return Files.isReadable(file)
+        ? TextFile.read(file).lines().map(String::strip).toList()
+        : List.of();
+  }
+
+  /** Returns the highest directory above this one that is on the same device. */
+  private static Path mountPoint(Path directory) throws IOException {
+    Path mount = directory.toRealPath();
+    Object device = Files.getAttribute(mount, "unix:dev");
+    for (Path above = mount.getParent();
+        above != null && Files.getAttribute(above, "unix:dev").equals(device);
+        above = above.getParent()) {
+      mount = above;
+    }
+    return mount;
+  }
+}
