@@ -87,7 +87,12 @@ install_for_tier() {
   if is_root && ! $is_listing; then
     want shellcheck shellcheck
     want npm npm
-    [ "$tier" = fast ] || [ "$tier" = checks ] || want_apt_repository
+    if [ "$tier" != fast ] && [ "$tier" != checks ]; then
+      want_apt_repository
+      want rclone rclone
+      want fusermount3 fuse3
+      want curl curl
+    fi
     if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = ci ]; then
       want sshd openssh-server
       want dnsmasq dnsmasq-base

@@ -18,3 +18,9 @@ mkdir -p "$kept/$1"
 cd "$old"
 "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -cp "$TEST_CLASSPATH" io.skep.releases.Recorder \
   "$kept/$1" "$work" "$old/target/skep.jar:$home/target/test-classes"
+if grep -q history-removed "$kept/$1/events.txt"; then
+  mkdir "$work/thinned"
+  "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -cp "$TEST_CLASSPATH" io.skep.releases.ThinnedHistory \
+    "$work/history" "$work/thinned" "$old/target/skep.jar:$home/target/test-classes"
+  tar -C "$work/history" -czf "$kept/$1/history.tar.gz" .
+fi

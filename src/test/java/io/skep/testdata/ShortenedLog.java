@@ -50,7 +50,7 @@ public final class ShortenedLog implements AutoCloseable {
     Instant time = events.get(archived - 1).recorded().meta().time();
     List<HistoryEvent> record =
         new ArrayList<>(ArchiveRecord.parts(new ArchivedState(then, "", List.of())));
-    record.add(new HistoryArchived(archived, time, "piece", "swarm", record.size()));
+    record.add(new HistoryArchived(archived, time, "piece", "swarm", record.size(), null));
     List<LoggedEvent> all = new ArrayList<>(events);
     Meta last = events.getLast().recorded().meta();
     Meta meta =

@@ -7,6 +7,7 @@ import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Earlier;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.Gaps;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.VerifierKey;
 import io.skep.model.EntityKind;
@@ -17,13 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies that the pieces of an archive, and an export after them, are one log. It goes from the
  * newest event back: the root of each file is the start of the one after it, so only the signature
- * of the newest needs to be trusted. Needs some 100 bytes for each event that a file keeps from
- * outside of its range.
+ * of the newest needs to be trusted. From 0.5.0 on, each file also signs the key of the one before
+ * it, and so vouches for that file's list of events without content. Needs some 100 bytes for each
+ * event that a file keeps from outside of its range.
  */
 public final class ArchiveVerifier implements ExportVerifier.Progress {
   private static final String RETENTION = EntityKind.HISTORY.persistenceId("");
@@ -45,10 +48,14 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private long emptied;
   private int pieces;
 
+  /** The gaps that no trusted key has signed. */
+  private Gaps gaps = Gaps.NONE;
+
   /**
    * The result.
    *
-   * @param whole the newest file, with the emptied events of all; null if that is not intact
+   * @param whole the newest file, with the emptied events and unsigned gaps of all; null if that is
+   *     not intact
    * @param problems one for each piece that is missing or wrong, the oldest first
    */
   public record Result(@Nullable Verified whole, int pieces, List<String> problems) {}
@@ -70,22 +77,28 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
       throws IOException, ForgedException {
     Verified newest = ExportVerifier.verify(export, keys, earlier, this);
     done = newest.checkpoint().size() - newest.start().after();
+    emptied = newest.emptied();
+    gaps = newest.unsignedGaps();
     back(newest.start());
-    return result(newest);
+    return result(newest, "");
   }
 
   /** Verifies the newest piece, which the archive must have, and all before it. */
   public Result verify(List<VerifierKey> keys) {
     Piece last = archive.chain().getLast();
-    Optional<Verified> newest = verify(last, keys, earlier);
+    Optional<Verified> newest = verify(last, keys, earlier, true);
     back(newest.map(Verified::start).orElseGet(() -> guessed(last.first())));
-    return result(
-        newest
-            .map(it -> new Verified(it.checkpoint(), it.signers(), it.last(), 0, it.start()))
-            .orElse(null));
+    return result(newest.orElse(null), " (if a later record does, also give an export as FILE)");
   }
 
-  private Result result(@Nullable Verified newest) {
+  private Result result(@Nullable Verified newest, String hint) {
+    try {
+      if (problems.isEmpty()) {
+        gaps.requireRecorded();
+      }
+    } catch (ForgedException e) {
+      problems.add(e.getMessage() + hint);
+    }
     return new Result(
         newest == null
             ? null
@@ -93,14 +106,17 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
                 newest.checkpoint(),
                 newest.signers(),
                 newest.last(),
-                newest.emptied() + emptied,
-                ExportStart.FIRST_EVENT),
+                emptied,
+                ExportStart.FIRST_EVENT,
+                false,
+                gaps),
         pieces,
         problems.reversed());
   }
 
   private void back(ExportStart from) {
     ExportStart next = from;
+    boolean isVouchedFor = true;
     while (!next.piece().isEmpty() || next.after() > 0) {
       ExportStart start = next;
       Piece piece =
@@ -114,7 +130,13 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
         continue;
       }
       boolean isWithin = earlier != null && earlier.checkpoint().size() <= piece.last();
-      Optional<Verified> verified = verify(piece, List.of(), isWithin ? earlier : null);
+      isVouchedFor &= start.signer() != null;
+      Optional<Verified> verified =
+          verify(
+              piece,
+              Stream.ofNullable(start.signer()).toList(),
+              isWithin ? earlier : null,
+              isVouchedFor);
       if (start.after() > 0
           && verified
               .filter(it -> !it.checkpoint().root().equals(start.tree().root()))
@@ -132,10 +154,16 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     if (last + 1 < first) {
       problems.add("no piece has the events " + (last + 1) + " to " + (first - 1));
     }
-    return new ExportStart(CompactRange.empty(), before.map(Piece::name).orElse(""));
+    return new ExportStart(CompactRange.empty(), before.map(Piece::name).orElse(""), null);
   }
 
-  private Optional<Verified> verify(Piece piece, List<VerifierKey> keys, @Nullable Earlier within) {
+  /**
+   * Verifies one piece.
+   *
+   * @param isTrusted whether its signer is; otherwise anybody could have signed its gaps
+   */
+  private Optional<Verified> verify(
+      Piece piece, List<VerifierKey> keys, @Nullable Earlier within, boolean isTrusted) {
     try {
       Verified verified =
           archive.read(piece, export -> ExportVerifier.verify(export, keys, within, this));
@@ -145,6 +173,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
       }
       pieces++;
       emptied += verified.emptied();
+      gaps = gaps.plus(isTrusted ? verified.unsignedGaps() : verified.gaps());
       return Optional.of(verified);
     } catch (ForgedException e) {
       problems.add(String.valueOf(e.getMessage()));

@@ -11,6 +11,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,7 +65,7 @@ public record Piece(long first, long last, Instant time, String root) {
       throw new ForgedException(
           "%s has the events %d to %d".formatted(this, after + 1, end.size()));
     }
-    if (!of(first, last, time, end.root()).equals(this)) {
+    if (!of(first, last, Objects.requireNonNullElse(file.last(), time), end.root()).equals(this)) {
       throw new ForgedException(this + " has the events of another history");
     }
   }

@@ -1,32 +1,38 @@
 package io.skep.audit.eventtree;
 
 import io.skep.audit.history.ArchiveRecord;
+import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.ExportLines;
 import io.skep.audit.proof.ExportStart;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
+import io.skep.audit.proof.VerifierKey;
 import io.skep.journal.EventLog;
 import io.skep.journal.StoredEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an export piece by piece, see {@link ExportLines}. Needs the memory of 256 events. Not
+ * Writes an export piece by piece, see {@link ExportLines}. Needs the memory of 512 events. Not
  * thread-safe.
  */
 public final class Export {
   private final long size;
   private final long after;
-  private final String checkpoint;
+  private final Checkpoint checkpoint;
   private final SignerKey signer;
   private final TreeFiles files;
   private final EventLog log;
@@ -37,10 +43,15 @@ public final class Export {
   /** The events outside of the range that are still to be written; null at all other times. */
   private @Nullable Iterator<StoredEvent> kept;
 
+  private final BitSet keptGaps = new BitSet();
+
+  /** The events of the last, partial tile. They are read with its line, which signs their gaps. */
+  private List<LoggedRecord> rest = List.of();
+
   private long written = -1;
 
-  Export(long size, String checkpoint, SignerKey signer, TreeFiles files, EventLog log) {
-    this.size = size;
+  Export(Checkpoint checkpoint, SignerKey signer, TreeFiles files, EventLog log) {
+    this.size = checkpoint.size();
     this.after = log.archived();
     this.checkpoint = checkpoint;
     this.signer = signer;
@@ -82,20 +93,27 @@ public final class Export {
 
   private void begin() throws IOException {
     if (after == 0) {
-      out.write(ExportLines.head(signer.verifier(), checkpoint));
+      writeHead(ExportStart.FIRST_EVENT);
       writeTrunk();
       return;
     }
     ArchiveRecord record = ArchiveRecord.in(log, after);
-    out.write(
-        ExportLines.head(
-            signer.verifier(),
-            checkpoint,
-            new ExportStart(files.rangeAt(after), record.archived().piece())));
+    String key = record.archived().signer();
+    writeHead(
+        new ExportStart(
+            files.rangeAt(after),
+            record.archived().piece(),
+            key == null ? null : VerifierKey.parse(key)));
     kept =
         Stream.concat(
                 log.kept().takeWhile(event -> event.index() <= after), recordUnlessInRange(record))
             .iterator();
+  }
+
+  private void writeHead(ExportStart start) throws IOException {
+    out.write(
+        ExportLines.head(
+            signer.verifier(), ExportLines.checkpoint(signer, checkpoint, start), start));
   }
 
   private Stream<StoredEvent> recordUnlessInRange(ArchiveRecord record) {
@@ -105,12 +123,18 @@ public final class Export {
   private void writeKept(Iterator<StoredEvent> left) throws IOException {
     for (int count = 0; count < TilePath.WIDTH && left.hasNext(); count++) {
       LoggedRecord event = LoggedRecord.of(left.next());
+      keptGaps.set(Math.toIntExact(keptSoFar.size()), event.payload() == null);
       keptSoFar.append(event.leaf());
       out.write(ExportLines.kept(event.event().toBytes(), event.payload()));
     }
     if (!left.hasNext()) {
       kept = null;
-      out.write(ExportLines.seal(signer, after, keptSoFar.root()));
+      out.write(
+          ExportLines.seal(
+              signer,
+              after,
+              keptSoFar.root(),
+              ExportLines.gaps(signer, checkpoint.root(), ExportLines.KEPT_GROUP, keptGaps)));
       writeTrunk();
     }
   }
@@ -123,36 +147,36 @@ public final class Export {
       int skipped = (int) (block % TilePath.WIDTH);
       out.write(
           ExportLines.tile(
-              1, tile, Arrays.copyOfRange(hashes, skipped * Hash.BYTES, hashes.length)));
+              1, tile, Arrays.copyOfRange(hashes, skipped * Hash.BYTES, hashes.length), ""));
       block += tile.width() - skipped;
     }
-    int rest = (int) (size % TilePath.WIDTH);
-    if (rest > 0) {
-      write(0, new TilePath(full, rest));
+    int left = (int) (size % TilePath.WIDTH);
+    if (left > 0) {
+      rest = writeTile(full, left);
     }
     written = after;
   }
 
   private void writeEvents() throws IOException {
-    int count = (int) Math.min(TilePath.WIDTH, size - written);
-    if (count == TilePath.WIDTH) {
-      write(0, new TilePath(written / TilePath.WIDTH, count));
+    List<LoggedRecord> events =
+        size - written < TilePath.WIDTH
+            ? rest
+            : writeTile(written / TilePath.WIDTH, TilePath.WIDTH);
+    for (LoggedRecord event : events) {
+      out.write(ExportLines.event(event.event().toBytes(), event.payload()));
     }
-    new LogPages(log)
-        .read(
-            written + 1,
-            count,
-            event -> {
-              try {
-                out.write(ExportLines.event(event.event().toBytes(), event.payload()));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
-    written += count;
+    written += events.size();
   }
 
-  private void write(int level, TilePath tile) throws IOException {
-    out.write(ExportLines.tile(level, tile, files.tile(level, tile)));
+  /** Writes the line of a tile of level 0, and returns its events. */
+  private List<LoggedRecord> writeTile(long block, int width) throws IOException {
+    List<LoggedRecord> events = new ArrayList<>();
+    new LogPages(log).read(block * TilePath.WIDTH + 1, width, events::add);
+    BitSet emptied = new BitSet();
+    IntStream.range(0, width).filter(at -> events.get(at).payload() == null).forEach(emptied::set);
+    TilePath tile = new TilePath(block, width);
+    String gaps = ExportLines.gaps(signer, checkpoint.root(), tile.toString(), emptied);
+    out.write(ExportLines.tile(0, tile, files.tile(0, tile), gaps));
+    return events;
   }
 }

@@ -5,6 +5,7 @@ import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.MerkleProof;
 import io.skep.audit.proof.SignerKey;
+import io.skep.audit.proof.VerifierKey;
 import io.skep.journal.EventLog;
 import java.util.Base64;
 import java.util.List;
@@ -34,6 +35,11 @@ public final class SignedTree {
 
   public Hash root() {
     return root;
+  }
+
+  /** Returns the public key that signs it. */
+  public VerifierKey key() {
+    return signer.verifier();
   }
 
   /** Returns the hashes with which a manager can continue this tree without its events. */
@@ -109,6 +115,6 @@ public final class SignedTree {
 
   /** All events of the tree after the archive, as a file that can be verified on its own. */
   public Export export() {
-    return new Export(size, checkpoint, signer, files, log);
+    return new Export(new Checkpoint(signer.verifier().name(), size, root), signer, files, log);
   }
 }

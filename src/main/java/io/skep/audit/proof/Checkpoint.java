@@ -28,7 +28,11 @@ public record Checkpoint(String origin, long size, Hash root) {
 
   /** Returns the note with this checkpoint and the signature of a key. */
   public String signed(SignerKey key) {
-    String text = origin + "\n" + size + "\n" + root + "\n";
-    return text + "\n" + key.sign(text) + "\n";
+    return key.note(text());
+  }
+
+  /** Returns the lines that are signed; a note may have extension lines after them. */
+  String text() {
+    return origin + "\n" + size + "\n" + root + "\n";
   }
 }

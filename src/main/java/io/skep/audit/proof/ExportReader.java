@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
@@ -45,7 +46,12 @@ final class ExportReader {
   record Kept(Event event) implements Line {}
 
   /** Any other line. */
-  record Other(JsonNode json) implements Line {}
+  record Other(JsonNode json, String text) implements Line {
+    /** Whether it is exactly this line, with nothing added. */
+    boolean is(byte[] line) {
+      return Arrays.equals(bytes(text + "\n"), line);
+    }
+  }
 
   /** There are no more lines, or none that can be read. */
   enum None implements Line {
@@ -135,7 +141,7 @@ final class ExportReader {
       }
       return line.length() > LONGEST_OTHER
           ? None.UNREADABLE
-          : new Other(PlainJson.MAPPER.readTree(bytes(line)));
+          : new Other(PlainJson.MAPPER.readTree(bytes(line)), line);
     } catch (IOException | IllegalArgumentException e) {
       return None.UNREADABLE;
     }
@@ -152,9 +158,13 @@ final class ExportReader {
     if (leaf < 0 || end < payload || !line.endsWith(ExportLines.END)) {
       throw new IllegalArgumentException("not an event");
     }
-    return new Event(
-        bytes(line.substring(start, leaf)),
-        Base64.getDecoder().decode(bytes(line.substring(payload, end))));
+    byte[] content = Base64.getDecoder().decode(bytes(line.substring(payload, end)));
+    // The decoder ignores the padding and the spare bits of the last character.
+    byte[] tail = Arrays.copyOfRange(content, content.length / 3 * 3, content.length);
+    if (!line.endsWith(Base64.getEncoder().encodeToString(tail) + ExportLines.END)) {
+      throw new IllegalArgumentException("not the usual base64");
+    }
+    return new Event(bytes(line.substring(start, leaf)), content);
   }
 
   private static byte[] bytes(String line) {

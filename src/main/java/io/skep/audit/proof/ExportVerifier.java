@@ -32,9 +32,21 @@ public final class ExportVerifier {
   private final List<Hash> blocks = new ArrayList<>();
 
   /** The hashes of the last events, which are fewer than 256. */
-  private List<Hash> rest = List.of();
+  private Tile rest = new Tile("", List.of(), "");
 
+  /** Whether the file signs which events have no content, as all do from 0.5.0 on. */
+  private final boolean signsGaps;
+
+  private List<VerifierKey> signers = List.of();
+  private Gaps gaps = Gaps.NONE;
   private long emptied;
+
+  /**
+   * The line of a tile.
+   *
+   * @param gaps see {@link ExportLines#gaps}
+   */
+  private record Tile(String name, List<Hash> hashes, String gaps) {}
 
   /** Is told how far the work is. */
   @FunctionalInterface
@@ -61,35 +73,51 @@ public final class ExportVerifier {
    *
    * @param signers the keys that have signed it, of those that were given
    * @param last when the last event was written; null if there are no events
-   * @param emptied how many events have no content. The retention removes that of objects that are
-   *     gone, and whoever made the file could remove more.
+   * @param emptied how many events have no content
    * @param start what the events before the file must be; they are not verified
+   * @param signsGaps whether the signers have signed which events have no content
+   * @param gaps all of the file; see {@link #unsignedGaps}
    */
   public record Verified(
       Checkpoint checkpoint,
       List<VerifierKey> signers,
       @Nullable Instant last,
       long emptied,
-      ExportStart start) {
+      ExportStart start,
+      boolean signsGaps,
+      Gaps gaps) {
     /** Copies the list. */
     public Verified {
       signers = List.copyOf(signers);
+    }
+
+    /**
+     * Returns the gaps for which the retention must still {@linkplain Gaps#requireRecorded
+     * account}.
+     */
+    public Gaps unsignedGaps() {
+      return signsGaps ? gaps.signed() : gaps;
     }
   }
 
   private ExportVerifier(InputStream file) throws IOException, ForgedException {
     this.in = new ExportReader(file);
-    JsonNode head = in.next() instanceof Other(JsonNode json) ? json : null;
-    if (head == null
+    if (!(in.next() instanceof Other first)
         || !Set.of(ExportLines.FORMAT, ExportLines.SHORTENED)
-            .contains(head.path("format").asText())) {
+            .contains(first.json().path("format").asText())) {
       throw new ForgedException("not an export of the format " + ExportLines.FORMAT);
     }
+    JsonNode head = first.json();
     try {
       this.note = SignedNote.parse(head.path("checkpoint").asText());
       this.signed = Checkpoint.of(note);
       this.ownKey = VerifierKey.parse(head.path("key").asText());
-      this.start = start(head, signed.size());
+      this.start = start(head, signed.size(), previousSigner(note));
+      this.signsGaps = !note.text().equals(signed.text());
+      if (!first.is(ExportLines.head(ownKey, head.path("checkpoint").asText(), start))
+          || (signsGaps && !note.text().equals(signed.text() + ExportLines.extension(start)))) {
+        throw new IllegalArgumentException("it is not what was signed");
+      }
     } catch (IllegalArgumentException e) {
       throw new ForgedException("the first line was changed: " + e.getMessage());
     }
@@ -97,7 +125,14 @@ public final class ExportVerifier {
     in.startAfter(start.after());
   }
 
-  private static ExportStart start(JsonNode head, long size) {
+  private static @Nullable VerifierKey previousSigner(SignedNote note) {
+    String last = note.text().lines().toList().getLast();
+    return last.startsWith(ExportLines.SIGNER)
+        ? VerifierKey.parse(last.substring(ExportLines.SIGNER.length()))
+        : null;
+  }
+
+  private static ExportStart start(JsonNode head, long size, @Nullable VerifierKey signer) {
     if (head.path("format").asText().equals(ExportLines.FORMAT)) {
       return ExportStart.FIRST_EVENT;
     }
@@ -114,7 +149,7 @@ public final class ExportVerifier {
     }
     List<Hash> peaks =
         head.path("peaks").valueStream().map(peak -> Hash.parse(peak.asText())).toList();
-    return new ExportStart(CompactRange.of(after, peaks), head.path("previous").asText());
+    return new ExportStart(CompactRange.of(after, peaks), head.path("previous").asText(), signer);
   }
 
   /** Reads where an export begins, without verifying anything. */
@@ -128,7 +163,8 @@ public final class ExportVerifier {
   }
 
   /**
-   * Verifies an export up to its end.
+   * Verifies an export up to its end, except for its {@link Verified#unsignedGaps}, for which a
+   * later file may account.
    *
    * @param keys that are trusted; if there are none, the key in the file, which only shows that the
    *     file is complete and was not damaged
@@ -141,36 +177,66 @@ public final class ExportVerifier {
       throws IOException, ForgedException {
     ExportVerifier verifier = new ExportVerifier(file);
     List<VerifierKey> trusted = keys.isEmpty() ? List.of(verifier.ownKey) : keys;
-    List<VerifierKey> signers = verifier.note.signedBy(trusted);
-    if (signers.isEmpty()) {
+    verifier.signers = verifier.note.signedBy(trusted);
+    if (verifier.signers.isEmpty()) {
       throw new ForgedException("the checkpoint is not signed by " + trusted.getFirst());
     }
+    if (verifier.note.signedBy(List.of(verifier.ownKey)).isEmpty()) {
+      throw new ForgedException("the first line was changed: it names another key");
+    }
     if (verifier.start.after() > 0) {
-      verifier.verifyKept(signers, progress);
+      verifier.verifyKept(progress);
     }
     Instant last = verifier.verify(earlier == null ? NOTHING : earlier, progress);
-    return new Verified(verifier.signed, signers, last, verifier.emptied, verifier.start);
+    return new Verified(
+        verifier.signed,
+        verifier.signers,
+        last,
+        verifier.emptied,
+        verifier.start,
+        verifier.signsGaps,
+        verifier.gaps);
   }
 
-  private void verifyKept(List<VerifierKey> signers, Progress progress)
-      throws IOException, ForgedException {
+  private void verifyKept(Progress progress) throws IOException, ForgedException {
     CompactRange kept = CompactRange.empty();
+    GapGroup group = new GapGroup(ExportLines.KEPT_GROUP);
     try {
       Line line = in.next();
       for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
         EventRecord leaf = EventRecord.parse(event.leaf());
         requireContent(event, leaf);
+        // No piece can confirm a later event, so it must not account for a gap.
+        if (leaf.index() <= start.after() || event.payload() == null) {
+          gaps = gaps.with(leaf, event.payload(), false);
+        }
+        group.add(leaf.index(), event.payload() == null);
         kept.append(Hash.leaf(event.leaf()));
         progress.kept(leaf, Hash.leaf(event.leaf()));
       }
-      SignedNote seal =
-          SignedNote.parse(line instanceof Other(JsonNode json) ? json.path("seal").asText() : "");
-      if (!seal.text().equals(ExportLines.sealText(start.after(), kept.root()))
+      if (!(line instanceof Other last)) {
+        throw new IllegalArgumentException("no seal");
+      }
+      String text = last.json().path("seal").asText();
+      SignedNote seal = SignedNote.parse(text);
+      if (!last.is(ExportLines.seal(text, listedGaps(last)))
+          || !seal.text().equals(ExportLines.sealText(start.after(), kept.root()))
           || seal.signedBy(signers).isEmpty()) {
         throw new IllegalArgumentException("not signed");
       }
+      requireSigned(group, listedGaps(last));
     } catch (IllegalArgumentException e) {
       throw new ForgedException("the events that it keeps from outside of its range were changed");
+    }
+  }
+
+  private String listedGaps(Other line) {
+    return signsGaps ? line.json().path("gaps").asText() : "";
+  }
+
+  private void requireSigned(GapGroup group, String listed) throws ForgedException {
+    if (signsGaps) {
+      group.requireSigned(listed, signed.root(), signers);
     }
   }
 
@@ -196,11 +262,13 @@ public final class ExportVerifier {
     Instant last = null;
     requireContinued(earlier);
     while (tree.size() < size) {
-      List<Hash> expected = expected(isSound);
-      for (Hash hash : expected) {
-        last = verify(hash, progress);
+      Tile tile = expected(isSound);
+      GapGroup group = new GapGroup(tile.name());
+      for (Hash hash : tile.hashes()) {
+        last = verify(hash, group, progress);
         requireContinued(earlier);
       }
+      requireSigned(group, tile.gaps());
       progress.verified(tree.size(), size);
     }
     if (in.next() != None.END) {
@@ -233,7 +301,7 @@ public final class ExportVerifier {
     long first = start.after() / TilePath.WIDTH;
     CompactRange upper = CompactRange.of(first, start.tree().peaks());
     for (long block = first; block < full; block = first + blocks.size()) {
-      blocks.addAll(tile(1, TilePath.around(block, full), (int) (block % TilePath.WIDTH)));
+      blocks.addAll(tile(1, TilePath.around(block, full), (int) (block % TilePath.WIDTH)).hashes());
     }
     blocks.forEach(upper::append);
     int left = (int) (signed.size() % TilePath.WIDTH);
@@ -241,22 +309,23 @@ public final class ExportVerifier {
       rest = tile(0, new TilePath(full, left), 0);
     }
     CompactRange all = CompactRange.of(full * TilePath.WIDTH, upper.peaks());
-    rest.forEach(all::append);
+    rest.hashes().forEach(all::append);
     return all.root();
   }
 
-  private List<Hash> tile(int level, TilePath path, int skipped)
-      throws IOException, ForgedException {
+  private Tile tile(int level, TilePath path, int skipped) throws IOException, ForgedException {
     String name = level + "/" + path;
     Line line = in.next();
     if (line instanceof Event) {
       throw new ForgedException("an event was added after event " + tree.size());
     }
-    if (line instanceof Other(JsonNode json) && json.path("tile").asText().equals(name)) {
+    if (line instanceof Other tile && tile.json().path("tile").asText().equals(name)) {
       try {
-        byte[] hashes = Base64.getDecoder().decode(json.path("hashes").asText());
-        if (hashes.length == (path.width() - skipped) * Hash.BYTES) {
-          return Hash.all(hashes);
+        byte[] hashes = Base64.getDecoder().decode(tile.json().path("hashes").asText());
+        String listed = level == 0 ? listedGaps(tile) : "";
+        if (hashes.length == (path.width() - skipped) * Hash.BYTES
+            && tile.is(ExportLines.tile(level, path, hashes, listed))) {
+          return new Tile(path.toString(), Hash.all(hashes), listed);
         }
       } catch (IllegalArgumentException notBase64) {
         throw new ForgedException("tile " + name + " was changed");
@@ -266,22 +335,23 @@ public final class ExportVerifier {
   }
 
   /** The hashes of the next events. */
-  private List<Hash> expected(boolean isSound) throws IOException, ForgedException {
+  private Tile expected(boolean isSound) throws IOException, ForgedException {
     int block = (int) ((tree.size() - start.after()) / TilePath.WIDTH);
     if (block == blocks.size()) {
       return rest;
     }
-    List<Hash> hashes = tile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
-    if (isSound && !Hash.root(hashes).equals(blocks.get(block))) {
+    Tile tile = tile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
+    if (isSound && !Hash.root(tile.hashes()).equals(blocks.get(block))) {
       throw new ForgedException(
           "the hashes of events %d to %d were changed"
               .formatted(tree.size() + 1, tree.size() + TilePath.WIDTH));
     }
-    return hashes;
+    return tile;
   }
 
   /** Verifies the next event and returns its time. */
-  private Instant verify(Hash expected, Progress progress) throws IOException, ForgedException {
+  private Instant verify(Hash expected, GapGroup group, Progress progress)
+      throws IOException, ForgedException {
     long index = tree.size() + 1;
     Line line = in.next();
     if (!(line instanceof Event event) || !Hash.leaf(event.leaf()).equals(expected)) {
@@ -294,6 +364,8 @@ public final class ExportVerifier {
         throw new ForgedException("event " + index + " was signed as event " + leaf.index());
       }
       requireContent(event, leaf);
+      gaps = gaps.with(leaf, event.payload(), true);
+      group.add(index, event.payload() == null);
       emptied += event.payload() == null ? 1 : 0;
       progress.event(leaf, expected);
       return leaf.time();

@@ -50,7 +50,8 @@ public record SignedNote(String text, List<Line> signatures) {
     String[] words = text.split(" ", -1);
     if (text.startsWith(SIGNED) && words.length == 3) {
       byte[] both = Base64.getDecoder().decode(words[2]);
-      if (both.length > Integer.BYTES) {
+      if (both.length > Integer.BYTES
+          && Base64.getEncoder().encodeToString(both).equals(words[2])) {
         return new Line(
             words[1],
             ByteBuffer.wrap(both).getInt(),

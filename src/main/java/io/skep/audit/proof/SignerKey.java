@@ -63,6 +63,11 @@ public final class SignerKey {
     return verifier;
   }
 
+  /** Returns the signed note with a text, which must end with a newline. */
+  String note(String text) {
+    return text + "\n" + sign(text) + "\n";
+  }
+
   /** Returns the signature line for a text. */
   String sign(String text) {
     try {

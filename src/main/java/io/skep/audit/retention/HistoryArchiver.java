@@ -168,7 +168,8 @@ public final class HistoryArchiver {
       written = piece;
     }
     parts.forEach(this::record);
-    record(new HistoryArchived(last, time, piece.name(), owner, parts.size()));
+    record(
+        new HistoryArchived(last, time, piece.name(), owner, parts.size(), tree.key().toString()));
     finish();
     LOG.info("moved {} to the archive in {}", piece, archive.directory());
     return true;

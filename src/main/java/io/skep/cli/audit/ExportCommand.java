@@ -151,6 +151,7 @@ public final class ExportCommand implements Callable<Integer> {
           ExportVerifier.verify(
               in, List.of(), null, (events, all) -> progress.events("saved", events, all));
       in.transferTo(OutputStream.nullOutputStream());
+      verified.unsignedGaps().requireRecorded();
       next.commit();
       return verified;
     } catch (ForgedException e) {

@@ -134,6 +134,7 @@ public final class VerifyCommand implements Callable<Integer> {
       ExportVerifier.Progress progress)
       throws IOException, ForgedException {
     Verified verified = ExportVerifier.verify(export, trusted, earlier, progress);
+    verified.unsignedGaps().requireRecorded();
     if (earlier != null && earlier.checkpoint().size() < verified.start().after()) {
       throw new CommandFailed(
           "%s ends at event %d, which is in the archive (expected: also --archive DIR --key-file FILE)"
@@ -221,6 +222,7 @@ public final class VerifyCommand implements Callable<Integer> {
       ObjectNode all = PlainJson.MAPPER.createObjectNode();
       all.put("events", checkpoint.size())
           .put("emptied", verified.emptied())
+          .put("unproven", verified.unsignedGaps().refusals())
           .put("archived", verified.start().after())
           .put("pieces", pieces)
           .put("last", last)
@@ -239,6 +241,11 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       if (verified.emptied() > 0) {
         out.printf("%d of them have no content any more%n", verified.emptied());
+      }
+      if (verified.unsignedGaps().refusals() > 0) {
+        out.printf(
+            "%d of these are refused commands; files from before 0.5.0 cannot show that the retention removed them%n",
+            verified.unsignedGaps().refusals());
       }
       out.println("root  " + checkpoint.root());
       verified.signers().forEach(key -> out.println("key   " + key));

@@ -22,6 +22,7 @@ components:
       properties:
         index: { description: the last event in the archive }
         piece: { description: the name of the archive's file that ends with it }
+        signer: { description: the public key that has signed that file }
     SwarmInitializedData: { description: The swarm was created. }
     SwarmUpdatedData:
       description: The spec of the swarm was changed, or the swarm was restored.

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,7 +49,12 @@ final class ArchiveWriterTest {
     }
     events = EventTree.of(journal.log(), folder.resolve("tree"), SignerKey.create("skep/abc"));
     tree = events.signed(Duration.ofMinutes(1));
-    piece = Piece.of(1, journal.log().lastIndex(), Instant.EPOCH, tree.root());
+    piece =
+        Piece.of(
+            1,
+            journal.log().lastIndex(),
+            journal.log().get(journal.log().lastIndex()).orElseThrow().writtenAt(),
+            tree.root());
     keys = new X25519KeyPairGenerator().generateKeyPair();
     writer =
         new ArchiveWriter(

@@ -311,7 +311,7 @@ final class CauseReportTest {
 
     log.write(
         "history|archive",
-        new HistoryArchived(cause - 1, Life.START, "piece", "swarm", 1),
+        new HistoryArchived(cause - 1, Life.START, "piece", "swarm", 1, null),
         ROOT,
         COMMAND);
     assertThat(story("task", "d4").because())

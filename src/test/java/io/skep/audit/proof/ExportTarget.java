@@ -67,8 +67,8 @@ public final class ExportTarget implements FuzzTarget {
     }
     String checkpoint = new Checkpoint("skep/fuzz", EVENTS, Hash.root(leaves)).signed(signer);
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    lines.writeBytes(ExportLines.head(signer.verifier(), checkpoint));
-    lines.writeBytes(ExportLines.tile(0, new TilePath(0, EVENTS), tile.toByteArray()));
+    lines.writeBytes(ExportLines.head(signer.verifier(), checkpoint, ExportStart.FIRST_EVENT));
+    lines.writeBytes(ExportLines.tile(0, new TilePath(0, EVENTS), tile.toByteArray(), ""));
     events.writeTo(lines);
     return List.of(lines.toByteArray(), Inputs.gzip(lines.toByteArray()));
   }

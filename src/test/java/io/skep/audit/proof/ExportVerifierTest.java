@@ -80,7 +80,7 @@ final class ExportVerifierTest {
       String tile =
           text(
               ExportLines.tile(
-                  0, new TilePath(start / TilePath.WIDTH, block.size()), hashes.toByteArray()));
+                  0, new TilePath(start / TilePath.WIDTH, block.size()), hashes.toByteArray(), ""));
       if (block.size() == TilePath.WIDTH) {
         blocks.writeBytes(Hash.root(Hash.all(hashes.toByteArray())).bytes());
         body.add(tile);
@@ -91,9 +91,9 @@ final class ExportVerifierTest {
     }
     if (blocks.size() > 0) {
       TilePath path = new TilePath(0, blocks.size() / Hash.BYTES);
-      tiles.addFirst(text(ExportLines.tile(1, path, blocks.toByteArray())));
+      tiles.addFirst(text(ExportLines.tile(1, path, blocks.toByteArray(), "")));
     }
-    tiles.addFirst(text(ExportLines.head(SIGNER.verifier(), checkpoint)));
+    tiles.addFirst(text(ExportLines.head(SIGNER.verifier(), checkpoint, ExportStart.FIRST_EVENT)));
     tiles.addAll(body);
     return tiles;
   }
@@ -150,7 +150,7 @@ final class ExportVerifierTest {
   }
 
   @Test
-  void eventsWithoutContentAreVerifiedAndCounted() throws IOException, ForgedException {
+  void eventsWithoutContentAreCountedAndNeedARecord() throws IOException, ForgedException {
     List<String> lines = lines();
     for (Logged emptied : List.of(EVENTS.getFirst(), EVENTS.getLast())) {
       lines.replaceAll(
@@ -163,6 +163,8 @@ final class ExportVerifierTest {
         ExportVerifier.verify(
             new ByteArrayInputStream(zip(lines)), List.of(), null, (events, size) -> {});
     assertThat(verified.emptied()).isEqualTo(2);
+    assertThatThrownBy(verified.unsignedGaps()::requireRecorded)
+        .hasMessage("event 600 was blanked: no record of the retention accounts for it");
   }
 
   @Test
