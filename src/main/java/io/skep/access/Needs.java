@@ -51,6 +51,9 @@ public final class Needs {
     }
     PinnedImage.of(spec.image())
         .ifPresent(image -> actions.addAll(ImageNames.toUse(image.repository(), old)));
+    mountedImages(task)
+        .filter(name -> old == null || mountedImages(old.taskTemplate()).noneMatch(name::equals))
+        .forEach(name -> actions.addAll(ImageNames.toUse(name, old)));
     AnonymousVolumes.adopted(spec.labels()).stream()
         .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
         .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));
@@ -152,6 +155,14 @@ public final class Needs {
             all(container.mounts()).flatMap(Needs::volume))
         .flatMap(actions -> actions)
         .toList();
+  }
+
+  /** Returns the repositories of the pinned images that a task mounts. */
+  private static Stream<String> mountedImages(@Nullable TaskSpec task) {
+    ContainerSpec container = task == null ? null : task.containerSpec();
+    return all(container == null ? null : container.mounts())
+        .filter(Mount::isImage)
+        .flatMap(mount -> PinnedImage.repositoryOf(String.valueOf(mount.source())).stream());
   }
 
   private static Stream<Action> volume(Mount mount) {

@@ -11,12 +11,14 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;
 import io.skep.protocol.AssignedTask;
@@ -149,11 +151,31 @@ final class TaskWork {
             .findFirst();
   }
 
+  /**
+   * Refuses a mount of an image that a task could not run. A pinned image that the spec names
+   * without a template passes, as the managers have checked the right to it.
+   */
+  private void requireMountable(ContainerSpec asked, List<Mount> mounts) {
+    List<Mount> literal = Objects.requireNonNullElse(asked.mounts(), List.of());
+    for (Mount mount : mounts) {
+      String source = String.valueOf(mount.source());
+      boolean isJudged =
+          PinnedImage.isTag(ImageName.familiar(source))
+              && literal.stream().anyMatch(it -> it.isImage() && source.equals(it.source()));
+      if (mount.isImage() && !isJudged) {
+        var _ =
+            engine.runnable(
+                PinnedImage.of(source).isPresent() ? source.replaceFirst("@.*", "") : source);
+      }
+    }
+  }
+
   /** Expands the templates, and provides the socket and the files that the container mounts. */
   private ContainerRequest request(AssignedTask task) {
     ContainerSpec expanded =
         new KeptImage(engine, task).applied(TaskTemplates.spec(task, spec(task)));
     List<Mount> mounts = new SlotVolumes(engine).named(task, sockets.mounts(task, expanded));
+    requireMountable(spec(task), mounts);
     return ContainerRequest.of(
             task,
             expanded.expanded(expanded.hostname(), expanded.env(), mounts),

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.display.PlainText;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -11,11 +13,13 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.stack.StackReading;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
+import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -71,6 +75,27 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
         new StackReading(choice.format().word(), choice.reason(), findings.harmless());
     findings.throwIfRefused(reading);
     return new ComposeStack(spec, findings.warnings(), reading);
+  }
+
+  /**
+   * Throws {@link ComposeRefused} if a service has too many ports. That is checked before the model
+   * is converted, as converting and describing them takes seconds.
+   */
+  public static void requirePortsWithin(Limits limits, JsonNode body, DeployedStack deployed) {
+    Findings findings = new Findings();
+    LongSupplier before =
+        () ->
+            deployed.services().values().stream()
+                .mapToLong(it -> Endpoints.ports(it).size())
+                .max()
+                .orElse(0);
+    body.at("/compose/services")
+        .forEachEntry(
+            (name, service) ->
+                limits
+                    .checkGrowth(Limit.PORTS, "ports", Ports.count(service), before)
+                    .ifPresent(why -> findings.refuse("services." + name, why.message())));
+    findings.throwIfRefused(null);
   }
 
   /** Whether a deployed service has something that a stack file would not have given it. */

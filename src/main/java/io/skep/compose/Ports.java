@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;
 import io.skep.model.spec.PortConfig;
@@ -24,6 +25,22 @@ final class Ports {
   private static final Set<String> ANYWHERE = Set.of("0.0.0.0", "::");
 
   private int count;
+
+  /** Counts the ports of a service without converting them. */
+  static long count(JsonNode service) {
+    return service
+        .path("ports")
+        .valueStream()
+        .distinct()
+        .map(port -> RANGE.matcher(port.path("published").asText()))
+        .mapToLong(
+            range ->
+                range.matches() && range.group(2) != null
+                    ? Math.max(
+                        1, Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1)
+                    : 1)
+        .sum();
+  }
 
   /** Returns the ports of a service, and adds the labels for their addresses. */
   List<PortConfig> read(Value list, Map<String, String> labels) {

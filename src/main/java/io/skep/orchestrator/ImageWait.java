@@ -81,7 +81,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
                 status,
                 config == null ? UpdateConfig.of(0) : config,
                 new UpdateTimeout(service))
-            .failure("a missing image: " + reason),
+            .failure(UpdateStatus.MISSING_IMAGE + reason),
         entry().index());
   }
 

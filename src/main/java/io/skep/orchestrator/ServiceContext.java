@@ -4,6 +4,7 @@ import io.skep.command.admission.ServiceRules;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
@@ -14,6 +15,7 @@ import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateStatus;
 import io.skep.state.Moves;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
@@ -187,10 +189,26 @@ record ServiceContext(
   /** Creates a task that waits in state READY until it is due. */
   void createWaiting(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
-    draft.create(
-        ids.get(),
-        task(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
-        cause);
+    TaskCreated task = task(service().stable(), slot, node, TaskState.READY, notBefore, replaces);
+    UpdateStatus status = service().updateStatus();
+    if (replaces != null && service().hasPaused() && status != null && status.lacksImage()) {
+      // No task can start with the present spec, so a replacement gets that of its predecessor.
+      Task old = view.task(replaces).orElseThrow().value();
+      task =
+          new TaskCreated(
+              id,
+              task.serviceName(),
+              old.serviceLabels(),
+              slot,
+              node,
+              old.revision(),
+              old.spec(),
+              old.endpoint(),
+              TaskState.READY,
+              notBefore,
+              replaces);
+    }
+    draft.create(ids.get(), task, cause);
   }
 
   /** Creates a canary. No other task gets the present spec until the canaries are promoted. */

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,19 +42,28 @@ final class PrivilegedFieldsTest {
   private static final Rights OPERATOR = Policy.NONE.rightsOfRole("operator");
   private static final Map<String, Verdict> VERDICTS = new LinkedHashMap<>();
 
-  private record Verdict(String word, String rest) {}
+  private record Verdict(String word, String rest, List<String> rights) {}
+
+  /** Returns the fields that the table has, such as {@code ServiceSpec.taskTemplate}. */
+  static Set<String> listed() throws IOException {
+    readTheTable();
+    return VERDICTS.keySet();
+  }
 
   @BeforeAll
   static void readTheTable() throws IOException {
     List<String> path = new ArrayList<>();
     for (String line : Files.readAllLines(TABLE)) {
       if (!line.isBlank() && !line.startsWith("#")) {
-        String[] cells = line.strip().split(" +", 3);
+        List<String> parts = List.of(line.strip().split(" ; "));
+        String[] cells = parts.getFirst().split(" +", 3);
         path.subList(line.indexOf(cells[0]) / 2, path.size()).clear();
         path.add(cells[0]);
         if (path.size() > 1) {
           VERDICTS.put(
-              String.join(".", path), new Verdict(cells[1], cells.length > 2 ? cells[2] : ""));
+              String.join(".", path),
+              new Verdict(
+                  cells[1], cells.length > 2 ? cells[2] : "", parts.subList(1, parts.size())));
         }
       }
     }
@@ -80,6 +90,20 @@ final class PrivilegedFieldsTest {
             .as("%s = %s", field, value)
             .allMatch(Rights.ALL::allow)
             .anyMatch(action -> action.verb() == Verb.PRIVILEGED && !OPERATOR.allow(action));
+      }
+    }
+  }
+
+  @Test
+  void aFieldThatNamesAnObjectNeedsTheRightToIt() {
+    for (Field field : FIELDS) {
+      for (String row : VERDICTS.get(field.toString()).rights()) {
+        String[] cells = row.split(" ", 2);
+        for (String value : cells[1].split(" \\| ")) {
+          assertThat(needs(field.with(value)))
+              .as("%s = %s", field, value)
+              .anyMatch(action -> cells[0].equals(action.verb() + ":" + action.kind()));
+        }
       }
     }
   }

@@ -43,6 +43,7 @@ final class UpgradingPageTest {
   private static String page(Feature feature) {
     return switch (feature) {
       case VOLUME_RECORDS, DEFAULT_DATA_POLICY -> "../volumes.md";
+      case BUILD_TAGS -> "compose-files.md#builds";
       case HOST_LOAD -> "../dashboard.md";
       case ARCHIVE -> "../history.md#limit-the-size-of-the-history";
       case SUBSCRIPTIONS -> "../monitoring.md#send-events-to-a-webhook";

@@ -72,7 +72,6 @@ final class SshClientTest {
       assertThat(on(host, "skep deploy shop").orThrow())
           .contains("was rolled back", "needs no change");
 
-      nobodyDeploysAnotherOnesBuild(host);
       theDashboardIsForwarded(host);
       assertThat(on(host, "skep ps -H ssh://127.0.0.1" + host.engineUri().getPath()).err())
           .contains("a Docker Engine answers there, not Skep");
@@ -82,24 +81,6 @@ final class SshClientTest {
           .contains("sshd")
           .doesNotContain("ssh");
     }
-  }
-
-  /** The second build waits for a connection, so that others can act in the meantime. */
-  private static void nobodyDeploysAnotherOnesBuild(EngineHost host) {
-    String script =
-        """
-        mkdir slow; printf 'FROM busybox\\nRUN nc -l -p 8399' >slow/Dockerfile
-        echo 'services: {slow: {build: {context: slow, network: host}, depends_on: [web]}}' >slow.yaml
-        RELEASE=3 skep deploy --build -c compose.yaml -c slow.yaml shop 2>first &
-        until ss -ltn | grep -q :8399; do sleep 0.2; done
-        skep deploy shop 2>&1 || true
-        docker tag busybox shop-web
-        echo | busybox nc 127.0.0.1 8399
-        wait $! || cat first
-        """;
-    assertThat(on(host, script).orThrow())
-        .contains("is under way or was interrupted", "another build has replaced the image");
-    assertThat(on(host, RUNNING).orThrow()).isEqualTo("2\n");
   }
 
   private static void theDashboardIsForwarded(EngineHost host) {

@@ -104,8 +104,7 @@ final class EditedHistoryTest {
     Path file = folder.resolve(writer).resolve("whole.gz");
     JsonNode genuine = LocalDaemon.json(verify(file, "--json").orThrow());
     assertThat(genuine.path("emptied").asInt()).isGreaterThan(280);
-    assertThat(genuine.path("unproven").asInt())
-        .isEqualTo(writer.equals(TODAY) || writer.equals("3278b6cb") ? 0 : 2);
+    assertThat(genuine.path("unproven").asInt()).isEqualTo(writer.equals(TODAY) ? 0 : 2);
     String key = genuine.at("/keys/0").asText();
     Path edited = folder.resolve("edited.gz");
     assertThat(

@@ -78,7 +78,7 @@ final class BuildBench {
             swarm.view(),
             stack,
             new StackOptions(true, stacks.resolved, keepsDigests, logins, false, kept),
-            new ImageHints(built, builder, buildable, refusals, resolves),
+            new ImageHints(built, builder, "", buildable, refusals, resolves),
             _ -> reach,
             new ImageFacts(found, Map.of()));
     Map<String, List<ImageFacts.Said>> heard = new HashMap<>();

@@ -19,7 +19,8 @@ public final class ComposeTools {
    * are missing. Skips the test if there is no micromamba for that.
    */
   public static Path directory() {
-    if (!Files.exists(PREFIX.resolve("complete"))) {
+    if (!Files.exists(PREFIX.resolve("complete"))
+        || !Files.exists(PREFIX.resolve("bin/docker-buildx"))) {
       assumeTrue(Ran.isOnPath("micromamba"), "Docker Compose needs micromamba");
       Ran.of(Duration.ofMinutes(10), List.of(".ci/compose-tools", PREFIX.toString())).orThrow();
     }

@@ -239,6 +239,15 @@ public final class EngineHost implements Machine, AutoCloseable {
     awaitEnd(running);
   }
 
+  /** Restarts a current engine with containerd's image store, which gets the image busybox. */
+  public void useContainerdStore() {
+    String busybox = folder().resolve("busybox.tar").toString();
+    docker().ok("save", "-o", busybox, "busybox");
+    stopEngine();
+    startEngine(List.of("--feature", "containerd-snapshotter"));
+    docker().ok("load", "-i", busybox);
+  }
+
   /** Removes all containers, for the next test. */
   public void removeContainers() {
     List<String> ids = docker().lines("ps", "-aq");

@@ -20,6 +20,7 @@ enum Pass {
           "agent.docker.EndingsTest",
           "agent.image.ImageCarrierTest",
           "agent.move.EngineVolumeMovesTest",
+          "e2e.BuildPipelinesTest",
           "e2e.EngineRestartTest",
           "e2e.ImageCleanupTest",
           "e2e.OneNodeTest",

@@ -20,7 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sends an image from one engine to another. The sender offers its configuration and the list of
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImageCarrier implements Carrier<ImageCargo> {
   private static final int LARGEST_CONFIG = 4 << 20;
+  private static final int MAX_DOUBTFUL = 1000;
   private static final int MOST_LAYERS = 500;
   private static final long LARGEST_LAYER = 1L << 40;
 
@@ -47,10 +48,10 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private final Engine engine;
 
   /**
-   * The image whose transfer last failed midway. Its files may have been misread, so it is
+   * The images whose last transfer failed midway. Their files may have been misread, so they are
    * exported.
    */
-  private volatile @Nullable PinnedImage doubtful;
+  private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
 
   /** Creates it for a node's engine. */
   public ImageCarrier(Engine engine) {
@@ -76,7 +77,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private void send(PinnedImage image, Link link, Stall stall) throws IOException {
     DataOutputStream out = new DataOutputStream(link.out());
     DataInputStream in = new DataInputStream(link.in());
-    boolean exported = image.equals(doubtful);
+    boolean exported = doubtful.contains(image);
     Source source = exchange().open(image, exported);
     List<Layer> layers = source.layers();
     offer(source.config(), layers, out);
@@ -99,11 +100,12 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
       out.flush();
       stall.suspend(); // The receiver watches its own engine.
       in.readBoolean();
-      if (exported) {
-        doubtful = null;
-      }
+      doubtful.remove(image);
     } catch (IOException e) {
-      doubtful = image;
+      if (doubtful.size() >= MAX_DOUBTFUL) {
+        doubtful.clear();
+      }
+      doubtful.add(image);
       throw e;
     }
   }

@@ -136,8 +136,9 @@ final class DeploymentRequests {
               : used.name();
         };
     it.request().setHeader(Drafts.JUDGED, draft.fingerprint());
-    if (!hidden(it).isEmpty()) {
-      it.request().setHeader(Drafts.HIDDEN, hidden(it).toString());
+    List<Hidden> hidden = hidden(it, draft);
+    if (!hidden.isEmpty()) {
+      it.request().setHeader(Drafts.HIDDEN, hidden.toString());
     }
     // The files may be in another directory, and the credentials newer, when a pipeline runs again.
     String contents = contents(draft, it.swarm().secrets());
@@ -148,17 +149,18 @@ final class DeploymentRequests {
         .harmlessIf(!draft.problems().isEmpty() || !draft.changes().any());
   }
 
-  private static List<Hidden> hidden(RequestContext it) {
+  private static List<Hidden> hidden(RequestContext it, Draft draft) {
     return Stream.of(Hidden.values())
-        .filter(
-            each ->
-                !it.rights()
-                    .allow(
-                        switch (each) {
-                          case CONTAINERS -> new Action(Verb.READ, Kind.CONTAINER);
-                          case VOLUMES -> new Action(Verb.USE, Kind.VOLUME);
-                        }))
+        .filter(each -> !toSee(each, draft).stream().allMatch(it.rights()::allow))
         .toList();
+  }
+
+  private static List<Action> toSee(Hidden part, Draft draft) {
+    return switch (part) {
+      case CONTAINERS -> List.of(new Action(Verb.READ, Kind.CONTAINER));
+      case VOLUMES -> List.of(new Action(Verb.USE, Kind.VOLUME));
+      case SERVICES -> DraftNeeds.toReadStack(draft);
+    };
   }
 
   private static String contents(Draft draft, Decrypter box) {

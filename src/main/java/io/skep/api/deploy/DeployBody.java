@@ -5,6 +5,8 @@ import io.skep.api.http.ApiException;
 import io.skep.compose.FileFormat;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.model.DeploymentId;
+import io.skep.model.display.PlainText;
+import io.skep.model.image.BuildTag;
 import io.skep.model.input.DurationText;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.ProjectOrigin;
@@ -125,6 +127,10 @@ record DeployBody(JsonNode json) {
 
   ImageHints imageHints() {
     DeployBody said = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
+    String build = said.text("build");
+    if (!build.isEmpty() && !BuildTag.matches(BuildTag.of("any", build))) {
+      throw wrong("build", PlainText.quoted(build), "SECONDS-ID, with 12 hexadecimal digits as ID");
+    }
     Map<String, String> refusals = new HashMap<>();
     DeployBody refused = new DeployBody(said.object("refused"));
     refused.json().fieldNames().forEachRemaining(image -> refusals.put(image, refused.text(image)));
@@ -134,6 +140,7 @@ record DeployBody(JsonNode json) {
             .map(JsonNode::asText)
             .collect(Collectors.toSet()),
         said.text("node"),
+        build,
         json.at("/compose/services")
             .valueStream()
             .filter(service -> service.has("build"))
@@ -143,7 +150,7 @@ record DeployBody(JsonNode json) {
         said.flag("resolve", true));
   }
 
-  private static StackOptions.Resolved resolved(String image, JsonNode answer) {
+  static StackOptions.Resolved resolved(String image, JsonNode answer) {
     String digest = answer.at("/Descriptor/digest").asText();
     if (!digest.matches("[a-z0-9]+:[0-9a-f]{32,128}")) {
       throw wrong(

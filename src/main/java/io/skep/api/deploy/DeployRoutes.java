@@ -26,6 +26,7 @@ import io.skep.model.inventory.Inventories;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.EarlierImages;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.state.SwarmView;
@@ -145,6 +146,7 @@ public final class DeployRoutes {
                                 Questions.Kind.PLANS,
                                 request,
                                 () -> forecast(swarm, request, drafted, answers))))
+        .thenCompose(planned -> withKeptImages(swarm, request, planned))
         .thenCompose(
             planned ->
                 DraftLogins.working(swarm, planned.draft())
@@ -163,11 +165,33 @@ public final class DeployRoutes {
         : new NodeInventories(gate).ask(request.principal(), drafted.checks().query());
   }
 
+  /** Refuses a plan that returns to pinned images which all nodes have lost. */
+  private static CompletionStage<Planned> withKeptImages(
+      ActiveSwarm swarm, ApiRequest request, Planned planned) {
+    EarlierImages images = new EarlierImages(planned.draft());
+    if (!planned.outcome().refusals().isEmpty()
+        || images.names().isEmpty()
+        || (request.isDryRun() && Gate.takesStale(request.headers()))) {
+      return CompletableFuture.completedStage(planned);
+    }
+    return new ImageSurvey(swarm, request.principal())
+        .find(images.names(), images.nodes())
+        .thenApply(images::refusals)
+        .thenApply(
+            refusals ->
+                refusals.isEmpty()
+                    ? planned
+                    : new Planned(
+                        planned.draft(),
+                        new DeploymentForecast.Outcome(Map.of(), Map.of(), refusals, false)));
+  }
+
   /** An undo returns to images that are decided already. */
   private static Optional<StackImages> images(ActiveSwarm swarm, ApiRequest request) {
     return request.path().endsWith("/undo")
         ? Optional.empty()
         : Drafts.images(
+            swarm,
             swarm.view().current(),
             request.variable("id"),
             request.jsonOrEmpty(),

@@ -11,6 +11,7 @@ import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
 import io.skep.compose.ComposeRefused;
 import io.skep.compose.ComposeStack;
+import io.skep.compose.DeployedStack;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
@@ -69,14 +70,14 @@ public final class Drafts {
    * @param reach is given the services, and says for each how far the client's rights go
    */
   static Optional<StackImages> images(
+      ActiveSwarm swarm,
       SwarmView view,
       String name,
       JsonNode json,
       BiFunction<List<StackService>, StackService, StackImages.Reach> reach) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
     try {
-      ComposeStack stack =
-          ComposeStack.of(name, json, DeployedStacks.in(view, name, body.origin().node()));
+      ComposeStack stack = converted(swarm, view, name, body);
       return Optional.of(
           new StackImages(
               view,
@@ -90,6 +91,13 @@ public final class Drafts {
     }
   }
 
+  private static ComposeStack converted(
+      ActiveSwarm swarm, SwarmView view, String name, DeployBody body) {
+    DeployedStack deployed = DeployedStacks.in(view, name, body.origin().node());
+    ComposeStack.requirePortsWithin(swarm.limits(), body.json(), deployed);
+    return ComposeStack.of(name, body.json(), deployed);
+  }
+
   /** Returns the images of a request that these rights have, with the nodes' answers. Blocks. */
   public static Optional<StackImages> surveyed(
       ActiveSwarm swarm, SwarmView view, ApiRequest request, String name, Rights rights) {
@@ -98,6 +106,7 @@ public final class Drafts {
             swarm,
             request,
             images(
+                swarm,
                 view,
                 name,
                 request.jsonOrEmpty(),
@@ -158,8 +167,7 @@ public final class Drafts {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
     DeploymentSpec spec = body.spec(name, null);
     try {
-      ComposeStack stack =
-          ComposeStack.of(name, json, DeployedStacks.in(view, name, body.origin().node()));
+      ComposeStack stack = converted(swarm, view, name, body);
       StackOptions options =
           images.map(StackImages::pinned).orElseGet(() -> body.options(stack.reading().format()));
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));

@@ -8,6 +8,7 @@ import io.skep.model.Principal;
 import io.skep.model.image.FoundImage;
 import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.StackImages;
+import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.RegistryAuth;
@@ -15,27 +16,51 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Gets the answers for {@link StackImages}: first from the nodes, then from the registries. */
 record ImageSurvey(ActiveSwarm swarm, Principal principal) {
-  CompletionStage<StackImages> complete(StackImages images) {
-    ImageQuestions questions = new ImageQuestions(swarm, principal);
-    AgentQuestion find = new AgentQuestion.FindImages(images.names());
-    List<Asked> asked = images.nodes().stream().map(node -> new Asked(node, find)).toList();
-    return questions
-        .ask(asked)
+  CompletionStage<StackImages> complete(StackImages given) {
+    return CompletableFuture.supplyAsync(() -> withStoredLogins(given), Thread::startVirtualThread)
         .thenCompose(
+            images ->
+                find(images.names(), images.nodes())
+                    .thenCompose(
+                        facts ->
+                            registries(
+                                new ImageQuestions(swarm, principal), images.knowing(facts))));
+  }
+
+  /** Resolves with a service's stored login the tags for which the client's login was refused. */
+  private StackImages withStoredLogins(StackImages images) {
+    Map<String, StackOptions.Resolved> resolved = new HashMap<>();
+    images
+        .storedLogins()
+        .forEach(
+            (image, login) ->
+                swarm
+                    .logins()
+                    .describe(image, swarm.secrets().open(login))
+                    .ifPresent(answer -> resolved.put(image, DeployBody.resolved(image, answer))));
+    return images.resolving(resolved);
+  }
+
+  /** Asks these nodes which of these images they have. */
+  CompletionStage<ImageFacts> find(List<String> names, List<NodeId> nodes) {
+    AgentQuestion find = new AgentQuestion.FindImages(names);
+    return new ImageQuestions(swarm, principal)
+        .ask(nodes.stream().map(node -> new Asked(node, find)).toList())
+        .thenApply(
             answers -> {
               Map<NodeId, List<FoundImage>> found = new HashMap<>();
               for (int i = 0; i < answers.size(); i++) {
                 if (answers.get(i) instanceof AgentAnswer.Images(List<FoundImage> some)) {
-                  found.put(
-                      asked.get(i).node(), some.stream().filter(ImageSurvey::isSound).toList());
+                  found.put(nodes.get(i), some.stream().filter(ImageSurvey::isSound).toList());
                 }
               }
-              return registries(questions, images.knowing(new ImageFacts(found, Map.of())));
+              return new ImageFacts(found, Map.of());
             });
   }
 

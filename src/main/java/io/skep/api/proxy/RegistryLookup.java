@@ -17,6 +17,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -113,12 +114,30 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     }
   }
 
+  @Override
+  public Optional<JsonNode> describe(String image, String login) {
+    try {
+      EngineClient.Answer answer = await(send(image, login), PATIENCE);
+      return answer.head().status() == 200
+          ? Optional.of(Json.tree(answer.body()))
+          : Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
   private CompletionStage<String> ask(String image, String login) {
+    return send(image, login).thenApply(RegistryLookup::digest);
+  }
+
+  private CompletionStage<EngineClient.Answer> send(String image, String login) {
     Headers headers = login.isEmpty() ? Headers.NONE : Headers.NONE.with(AUTH, login);
     String path = "/distribution/" + encoded(image) + "/json";
     return engineProxy
         .send("GET", ApiVersion.MAXIMUM, path, headers, ByteString.emptyByteString())
-        .thenApply(RegistryLookup::digest)
         .toCompletableFuture()
         .orTimeout(PATIENCE, TimeUnit.SECONDS);
   }

@@ -85,7 +85,7 @@ public record Gaps(long events, long last, long lastRecord, long refusals, Remov
 
   /** Throws unless the newest record of the retention accounts for all gaps but refusals. */
   public void requireRecorded() throws ForgedException {
-    if (lastRecord > removal.at()) {
+    if (lastRecord > 0 && lastRecord >= removal.at()) {
       throw new ForgedException(
           "event "
               + lastRecord

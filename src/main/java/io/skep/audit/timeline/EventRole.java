@@ -20,6 +20,7 @@ import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.image.BuildTag;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
@@ -72,7 +73,7 @@ public enum EventRole {
     };
   }
 
-  /** A deployment is one action, however many objects it changes. Signing in is none. */
+  /** A deployment is one action, however many objects and tags it changes. Signing in is none. */
   static boolean isAction(LoggedEvent logged) {
     return EventFilter.isIn(EventFilter.Part.COMMANDS, logged)
         && !logged.recorded().meta().principal().isTask()
@@ -80,7 +81,10 @@ public enum EventRole {
         && switch (logged.recorded().event()) {
           case DeploymentEvent.DeploymentStarted _ -> true;
           case RequestEvent.RequestBegun _, RequestEvent.RequestAnswered _ -> false;
-          case RequestServed served -> !served.kind().startsWith("dashboard");
+          case RequestServed served ->
+              !served.kind().startsWith("dashboard")
+                  && !served.kind().equals("build-session")
+                  && !(BuildTag.matches(served.name()) && served.action().matches("tag|remove"));
           default -> !isStep(logged);
         };
   }

@@ -23,7 +23,8 @@ public final class DockerEnvironment implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     String authorization = endpoint.authorization().orElse(null);
     Path socket = folder.resolve("s");
-    if (authorization == null) {
+    // Compose passes a context's certificates on as variables, for which buildx has no builder.
+    if (authorization == null && !endpoint.isTls()) {
       variables = endpoint.exported();
     } else {
       endpoint.open();

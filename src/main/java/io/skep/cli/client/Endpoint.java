@@ -188,21 +188,16 @@ public final class Endpoint {
     return token.isEmpty() ? Optional.empty() : Optional.of("Bearer " + token);
   }
 
-  /** Returns this command's variables, changed so that they name this daemon and no other. */
+  /**
+   * Returns this command's variables, changed so that they name this daemon and no other. A daemon
+   * with TLS needs {@link #exportedAs}.
+   */
   Map<String, String> exported() {
     open();
     Map<String, String> variables = new HashMap<>(environment);
-    List.of("SKEP_HOST", "DOCKER_HOST", "DOCKER_CONTEXT").forEach(variables::remove);
-    if (tls == null || !context.isEmpty()) {
-      List.of("DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH").forEach(variables::remove);
-    } else {
-      variables.put("DOCKER_CERT_PATH", tls.folder().toAbsolutePath().toString());
-    }
-    if (tls != null && !context.isEmpty()) {
-      variables.put("DOCKER_CONTEXT", context);
-    } else {
-      variables.put("DOCKER_HOST", socket().map(path -> "unix://" + path).orElse(uri.toString()));
-    }
+    List.of("SKEP_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
+        .forEach(variables::remove);
+    variables.put("DOCKER_HOST", socket().map(path -> "unix://" + path).orElse(uri.toString()));
     variables.computeIfPresent(
         "DOCKER_CONFIG",
         (_, folder) -> folder.isEmpty() ? null : Path.of(folder).toAbsolutePath().toString());

@@ -103,6 +103,28 @@ final class Builds {
     return images;
   }
 
+  List<String> furtherNames(String image) {
+    return own.path("services")
+        .valueStream()
+        .filter(service -> service.path("image").asText().equals(image))
+        .flatMap(service -> service.at("/build/tags").valueStream())
+        .map(JsonNode::asText)
+        .distinct()
+        .toList();
+  }
+
+  /** Whether a service depends on another one that is built. */
+  boolean awaitsBuild(String name) {
+    return awaited(own.path("services").path(name)).stream().anyMatch(own.path("services")::has);
+  }
+
+  private static List<String> awaited(JsonNode service) {
+    JsonNode awaited = service.path("depends_on");
+    return awaited.isArray()
+        ? awaited.valueStream().map(JsonNode::asText).toList()
+        : awaited.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
   /** Returns the variables from which arguments without a value and secrets get their content. */
   Set<String> variables() {
     Set<String> names = new TreeSet<>();
@@ -137,12 +159,7 @@ final class Builds {
     if (!(own.path("services").get(name) instanceof ObjectNode service) || !seen.add(name)) {
       return;
     }
-    JsonNode awaited = service.path("depends_on");
-    List<String> earlier =
-        awaited.isArray()
-            ? awaited.valueStream().map(JsonNode::asText).toList()
-            : awaited.propertyStream().map(Map.Entry::getKey).toList();
-    for (String other : earlier) {
+    for (String other : awaited(service)) {
       add(other, services, seen, builders);
     }
     String image = service.path("image").asText();

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.Directories;
 import io.skep.model.display.PlainText;
+import io.skep.model.image.BuildTag;
+import io.skep.model.spec.container.ImageName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,63 +59,86 @@ public final class ImageBuilder {
     return builds.namedHere();
   }
 
+  /** Returns the further names that {@code build.tags} gives an image. */
+  public List<String> furtherNames(String image) {
+    return builds.furtherNames(image);
+  }
+
   /**
-   * Builds the images, with the tools' output on the standard error of this process. One is built
-   * at a time, as it may start from another.
+   * Builds the images under their {@linkplain BuildTag build tags}, with the tools' output on the
+   * standard error of this process. One is built at a time, as it may start from another.
    *
    * @param toEngine gives a process the variables that lead it to the engine
-   * @param built gets the name of each image right after its build
    * @throws CommandFailed if a build fails
    */
-  public void build(Consumer<ProcessBuilder> toEngine, Consumer<String> built) {
+  public void build(String id, Consumer<ProcessBuilder> toEngine, Consumer<String> warn) {
     try {
-      ObjectNode model = builds.ordered();
-      if (compose.isEmpty()) {
-        withDocker(model, toEngine, built);
-      } else {
-        withCompose(model, toEngine, built);
+      Path folder = Files.createTempDirectory("skep-build");
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+      try {
+        ObjectNode model = tagged(id, folder, warn);
+        // The user's own files may be a pipe, or a stack file that Compose refuses.
+        Path file = Files.writeString(folder.resolve("compose.json"), model.toString());
+        for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
+          run(service.getKey(), command(file, service.getKey(), service.getValue()), toEngine);
+        }
+      } finally {
+        delete(folder);
       }
     } catch (IOException e) {
       throw new CommandFailed(PlainText.line(String.valueOf(e.getMessage())));
     }
   }
 
-  /** The user's own files may be a pipe, or a stack file that Compose refuses. */
-  private void withCompose(
-      ObjectNode model, Consumer<ProcessBuilder> toEngine, Consumer<String> built)
-      throws IOException {
-    Path folder = Files.createTempDirectory("skep-build");
-    folder.toFile().deleteOnExit();
+  private static void delete(Path folder) {
     try {
-      Path file = Files.writeString(folder.resolve("compose.json"), model.toString());
-      file.toFile().deleteOnExit();
-      for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
-        List<String> command = new ArrayList<>(compose);
-        command.add("--project-name=" + project);
-        command.add("--project-directory=" + folder);
-        command.addAll(List.of("--file=" + file, "build", "--", service.getKey()));
-        run(service.getKey(), command, toEngine);
-        built.accept(service.getValue().path("image").asText());
-      }
-    } finally {
       Directories.delete(folder);
+    } catch (IOException _) {
+      // It stays in the temporary directory, where only this user can enter it.
     }
   }
 
-  private void withDocker(
-      ObjectNode model, Consumer<ProcessBuilder> toEngine, Consumer<String> built)
-      throws IOException {
-    String docker =
-        shell
-            .find("docker")
-            .orElseThrow(() -> new IOException("--build needs the Docker CLI on the PATH"));
-    for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
-      run(
-          service.getKey(),
-          DockerBuild.command(docker, service.getKey(), service.getValue()),
-          toEngine);
-      built.accept(service.getValue().path("image").asText());
+  /** Returns the model to build, in which each image has only its build tag. */
+  private ObjectNode tagged(String id, Path folder, Consumer<String> warn) throws IOException {
+    ObjectNode model = builds.ordered();
+    Map<String, String> earlier = new HashMap<>();
+    for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
+      ObjectNode service = (ObjectNode) entry.getValue();
+      ObjectNode build = service.withObjectProperty("build");
+      String image = service.path("image").asText();
+      if (!earlier.isEmpty()) {
+        new BaseImages(earlier)
+            .applyTo(
+                build,
+                folder.resolve("Dockerfile." + earlier.size()),
+                name -> fromFiles.getOrDefault(name, shell.variable(name)));
+        if (Builds.isRemote(build.path("context").asText()) && builds.awaitsBuild(entry.getKey())) {
+          warn.accept(
+              entry.getKey()
+                  + " has a remote context, so a FROM there gets the last release of an image, not this build");
+        }
+      }
+      build.remove("tags");
+      service.put("image", BuildTag.of(image, id));
+      Stream.concat(Stream.of(image), furtherNames(image).stream())
+          .forEach(name -> earlier.put(ImageName.familiar(name), BuildTag.of(image, id)));
     }
+    return model;
+  }
+
+  private List<String> command(Path file, String name, JsonNode service) throws IOException {
+    if (compose.isEmpty()) {
+      return DockerBuild.command(
+          shell
+              .find("docker")
+              .orElseThrow(() -> new IOException("--build needs the Docker CLI on the PATH")),
+          name,
+          service);
+    }
+    List<String> command = new ArrayList<>(compose);
+    command.addAll(List.of("--project-name=" + project, "--project-directory=" + file.getParent()));
+    command.addAll(List.of("--file=" + file, "build", "--", name));
+    return command;
   }
 
   /** A script passes the words, since Java would encode them by the locale. */
@@ -126,9 +151,8 @@ public final class ImageBuilder {
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     toEngine.accept(tool);
     tool.environment().remove("COMPOSE_ENV_FILES");
-    // Any builder of buildx but that of the context would keep the images to itself.
-    tool.environment()
-        .put("BUILDX_BUILDER", tool.environment().getOrDefault("DOCKER_CONTEXT", "default"));
+    // Any builder of buildx but that of the engine would keep the images to itself.
+    tool.environment().put("BUILDX_BUILDER", "default");
     // An attestation has the time of the build, so unchanged sources would give another image ID.
     tool.environment().putIfAbsent("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     Map<String, String> passed = new HashMap<>(fromFiles);

@@ -163,15 +163,12 @@ public final class DeployCommand implements Callable<Integer> {
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
     }
-    if (!build) {
-      builds.requireNoOtherBuild(files.builder().images());
-    }
     Set<String> local = build ? files.builder().images() : files.builder().unnamedImages();
     if (!local.isEmpty()) {
       ObjectNode images = body.withObject(ImageDigests.HINTS);
       local.forEach(images.putArray("built")::add);
       if (build) {
-        images.put("node", builds.run(files.builder()));
+        builds.run(files.builder(), images);
       }
     } else if (build) {
       warn.accept("--build has no effect, as no service has build");

@@ -57,7 +57,7 @@ public final class RolloutOptions {
    * The stack, and the route that starts its deployment.
    *
    * @param planned runs after each plan, and may refuse it by throwing {@link CommandFailed}
-   * @param accepted runs once a plan is to be carried out, or has nothing to do
+   * @param accepted runs once a plan is being carried out, or has nothing to do
    */
   public record Target(String stack, String path, Runnable planned, Runnable accepted) {
     /** One that takes every plan. */
@@ -149,8 +149,9 @@ public final class RolloutOptions {
       return 0;
     }
     body.put("plan", plan.path("plan").asText());
+    String id = start(client, target.path(), body, result);
     target.accepted().run();
-    return follow(client, out, start(client, target.path(), body, result), result);
+    return follow(client, out, id, result);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

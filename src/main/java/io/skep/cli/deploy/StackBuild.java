@@ -1,6 +1,7 @@
 package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -9,29 +10,40 @@ import io.skep.cli.client.DockerEnvironment;
 import io.skep.cli.compose.ImageBuilder;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
+import io.skep.model.image.BuildTag;
+import io.skep.model.spec.container.ImageName;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** The build of a stack's images on the engine of the manager that the command talks to. */
+/**
+ * The build of a stack's images on the engine of the manager that the command talks to. Each is
+ * built under a {@link BuildTag}, by which the plan finds it. It gets its usual name only when its
+ * deployment has started, so nobody else deploys a build that has failed in part or was declined.
+ */
 final class StackBuild implements AutoCloseable {
-  private static final String SPARE = "skep-before-build";
+  /** A build tag of this age was left by a command that was killed. */
+  private static final Duration MAX_TAG_AGE = Duration.ofDays(2);
 
   private final ApiClientOptions api;
   private final boolean isDryRun;
   private final Consumer<String> warn;
+  private final String id = BuildTag.newId(Instant.now(), new SecureRandom());
 
-  /** The ID that each name had before; empty for a new name. */
-  private final Map<String, String> before = new TreeMap<>();
+  /** The names that each build gets when it is released, the image's own first. */
+  private final Map<String, List<String>> names = new TreeMap<>();
 
-  /** The ID that each name had right after its build. */
-  private final Map<String, String> built = new TreeMap<>();
-
-  private boolean isReleased;
+  /** For managers that go by the names alone: the images that these have been lent to. */
+  private final Set<String> lent = new TreeSet<>();
 
   StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
     this.isDryRun = isDryRun;
@@ -39,73 +51,115 @@ final class StackBuild implements AutoCloseable {
     this.warn = warn;
   }
 
-  /** Builds the images, and returns the ID of that manager's node. */
-  String run(ImageBuilder builder) {
-    String node;
+  /** Builds the images, and adds to the hints of the deployment where they are. */
+  void run(ImageBuilder builder, ObjectNode hints) {
+    boolean knowsBuildTags;
     try (ApiClient client = api.connect()) {
       requireRight(client);
-      node = requireManager(client);
+      hints.put("node", requireManager(client)).put("build", id);
+      knowsBuildTags = knowsBuildTags(client);
       for (String image : builder.images()) {
         if (!image.matches("\\w[\\w./:-]*")) {
           throw new CommandFailed("image: " + image + " (expected with build: a name and a tag)");
         }
-        String left = id(client, spare(image)); // by a build that was interrupted
-        String id = left.isEmpty() ? id(client, image) : left;
-        if (!id.isEmpty()) {
-          tag(client, id, spare(image));
-        }
-        before.put(image, id);
+        names.put(
+            image, Stream.concat(Stream.of(image), builder.furtherNames(image).stream()).toList());
       }
+      removeOldTags(client);
     }
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     try (DockerEnvironment docker = new DockerEnvironment(api.endpoint(), Map.of())) {
-      builder.build(docker::applyTo, image -> built.put(image, id(image)));
+      builder.build(id, docker::applyTo, warn);
     } catch (IOException e) {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
-    return node;
+    if (!knowsBuildTags) {
+      hints.remove("build");
+      lendNames();
+    }
   }
 
-  /** Lets the builds keep their names, unless this is a dry run. */
-  void release() {
-    isReleased = !isDryRun;
-    close(); // Users often end the command while it follows the deployment.
+  /**
+   * Gives the builds their names before the plan, and holds the earlier images for {@link #close}.
+   */
+  private synchronized void lendNames() {
+    try (ApiClient client = api.connect()) {
+      for (String image : names.keySet()) {
+        if (!id(client, image).isEmpty()) {
+          tag(client, image, earlier(image));
+        }
+        lent.add(image);
+        tag(client, own(image), image);
+      }
+    }
   }
 
-  /** Fails if a name has gone to another image since its build, as the plan goes by the names. */
-  void requireOwnImages() {
-    built.forEach(
-        (image, id) -> {
-          if (!id(image).equals(id)) {
-            throw new CommandFailed(
-                "nothing was changed: another build has replaced the image "
-                    + image
-                    + " meanwhile; deploy again, or give each stack a name of its own for it");
-          }
-        });
+  /** Fails if a name that the plan goes by has gone to another image since its build. */
+  synchronized void requireOwnImages() {
+    try (ApiClient client = api.connect()) {
+      for (String image : lent) {
+        if (!hasOwnBuild(client, image)) {
+          throw new CommandFailed(
+              "nothing was changed: the name %s has gone to another image meanwhile; deploy again, or upgrade the managers"
+                  .formatted(image));
+        }
+      }
+    }
   }
 
-  /** Fails if only some of these images may be new, as a build is under way or was interrupted. */
-  void requireNoOtherBuild(Set<String> images) {
-    if (images.isEmpty()) {
+  /** Gives the builds their names, unless this is a dry run. */
+  synchronized void release() {
+    if (isDryRun) {
       return;
     }
-    String spares;
-    try (ApiClient client = api.connect()) {
-      spares =
-          client
-              .get(
-                  "/images/json?filters="
-                      + UrlText.encode("{\"reference\":{\"" + SPARE + "\":true}}"))
-              .toString();
-    } catch (CommandFailed unknown) {
-      return; // One who may not list images cannot build either.
-    }
-    for (String image : images) {
-      if (spares.contains(spare(image))) {
-        throw new CommandFailed(
-            "nothing was changed: a build of %s is under way or was interrupted; deploy with --build, or remove the tag %s to deploy the images as they are"
-                .formatted(image, spare(image)));
+    lent.clear();
+    forEachImage(
+        (client, image) ->
+            names.getOrDefault(image, List.of()).forEach(name -> tag(client, own(image), name)));
+  }
+
+  /** Removes the tags of this command, and returns names that were only lent. */
+  @Override
+  public synchronized void close() {
+    forEachImage(
+        (client, image) -> {
+          if (lent.contains(image) && hasOwnBuild(client, image)) {
+            if (id(client, earlier(image)).isEmpty()) {
+              untag(client, image);
+            } else {
+              tag(client, earlier(image), image);
+            }
+          }
+          Stream.of(own(image), earlier(image))
+              .filter(name -> !id(client, name).isEmpty())
+              .forEach(name -> untag(client, name));
+        });
+    names.clear();
+  }
+
+  private void forEachImage(BiConsumer<ApiClient, String> work) {
+    for (String image : names.keySet()) {
+      try (ApiClient client = api.connect()) {
+        work.accept(client, image);
+      } catch (CommandFailed failure) {
+        warn.accept("cannot tag the build of " + image + ": " + failure.getMessage());
       }
+    }
+  }
+
+  private void removeOldTags(ApiClient client) {
+    Instant limit = Instant.now().minus(MAX_TAG_AGE);
+    for (String image : names.keySet()) {
+      String pattern = ImageName.repository(image) + ":" + BuildTag.PREFIX + "*";
+      client
+          .get(
+              "/images/json?filters="
+                  + UrlText.encode("{\"reference\":{\"" + pattern + "\":true}}"))
+          .valueStream()
+          .flatMap(found -> found.path("RepoTags").valueStream())
+          .map(JsonNode::asText)
+          .filter(name -> BuildTag.isBefore(name, limit))
+          .forEach(name -> untag(client, name));
     }
   }
 
@@ -133,18 +187,34 @@ final class StackBuild implements AutoCloseable {
     if (!swarm.path("ControlAvailable").asBoolean()) {
       throw new CommandFailed("host: " + api.endpoint() + " (expected: a manager of the swarm)");
     }
-    // An earlier manager goes by the name, and would answer a new build with "needs no change".
-    if (!Feature.IMAGE_SENDING.isIn(client.get("/skep/v1/upgrade").path("newest").asInt())) {
-      throw new CommandFailed(
-          "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
-    }
     return swarm.path("NodeID").asText();
   }
 
-  private String id(String image) {
-    try (ApiClient client = api.connect()) {
-      return id(client, image);
+  /** Whether all managers do, as any may lead. Throws for one that cannot deploy a build at all. */
+  private boolean knowsBuildTags(ApiClient client) {
+    JsonNode upgrade = client.get("/skep/v1/upgrade");
+    if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) {
+      throw new CommandFailed(
+          "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
     }
+    return Feature.BUILD_TAGS.isIn(upgrade.path("newest").asInt())
+        && upgrade
+            .path("nodes")
+            .valueStream()
+            .filter(node -> node.path("role").asText().equals("manager"))
+            .allMatch(node -> Feature.BUILD_TAGS.isIn(node.path("format").asInt()));
+  }
+
+  private String own(String image) {
+    return BuildTag.of(image, id);
+  }
+
+  private String earlier(String image) {
+    return BuildTag.of(ImageName.familiar(image) + "-earlier", id);
+  }
+
+  private boolean hasOwnBuild(ApiClient client, String image) {
+    return id(client, image).equals(id(client, own(image)));
   }
 
   private static String id(ApiClient client, String image) {
@@ -158,46 +228,18 @@ final class StackBuild implements AutoCloseable {
     }
   }
 
-  /** A second name for the earlier image, which the containerd store would drop with its last. */
-  private static String spare(String image) {
-    return SPARE + ":" + UUID.nameUUIDFromBytes(image.getBytes(StandardCharsets.UTF_8));
-  }
-
   private static void tag(ApiClient client, String image, String name) {
     var _ = client.call(Method.POST, "/images/" + image + "/tag?repo=" + UrlText.encode(name), "");
   }
 
+  /** The last tag of an image that a container uses stays, until a later build finds it old. */
   private static void untag(ApiClient client, String name) {
-    var _ = client.call(Method.DELETE, "/images/" + name + "?noprune=true", "");
-  }
-
-  /**
-   * Unless the builds are released, gives the names back to the images that had them. Otherwise the
-   * next deployment, or a service without a digest, would start a build that nobody has released.
-   */
-  @Override
-  public void close() {
-    before.forEach(
-        (image, earlier) -> {
-          try (ApiClient client = api.connect()) {
-            String now = id(client, image);
-            boolean isOwn = built.getOrDefault(image, now).equals(now);
-            if (!isReleased && isOwn && !now.equals(earlier)) {
-              if (earlier.isEmpty()) {
-                untag(client, image);
-              } else {
-                tag(client, earlier, image);
-              }
-            }
-            if (!earlier.isEmpty()) {
-              // Moving the name first leaves the earlier image to the containers that use it.
-              tag(client, image, spare(image));
-              untag(client, spare(image));
-            }
-          } catch (CommandFailed failure) {
-            warn.accept("cannot tidy up after the build of " + image + ": " + failure.getMessage());
-          }
-        });
-    before.clear();
+    try {
+      var _ = client.call(Method.DELETE, "/images/" + name + "?noprune=true", "");
+    } catch (CommandFailed failure) {
+      if (failure.status() != 404 && failure.status() != 409) {
+        throw failure;
+      }
+    }
   }
 }

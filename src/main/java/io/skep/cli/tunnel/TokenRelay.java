@@ -20,8 +20,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unix socket that leads to a daemon and adds the user's token to each request. The headers in
- * Docker's settings cannot do that, since buildx does not send them.
+ * A unix socket that leads to a daemon, perhaps through TLS, and adds the user's token to each
+ * request. The headers in Docker's settings cannot do that, since buildx does not send them.
  */
 public final class TokenRelay {
   private static final int CONNECT_MILLIS = 10_000;
@@ -34,15 +34,22 @@ public final class TokenRelay {
    * Listens until the returned channel is closed.
    *
    * @param socket in a folder that only this user can enter
+   * @param authorization null if there is no token
    */
   public static ServerSocketChannel listen(
-      Path socket, URI daemon, @Nullable SSLContext tls, String authorization) throws IOException {
+      Path socket, URI daemon, @Nullable SSLContext tls, @Nullable String authorization)
+      throws IOException {
     return Relay.listen(
         UnixDomainSocketAddress.of(socket),
         () -> {
           Relay.Peer peer = daemon.getScheme().equals("unix") ? unix(daemon) : tcp(daemon, tls);
-          return new Relay.Peer(
-              peer.in(), new Authorized(peer.out(), authorization), peer.endOutput(), peer.end());
+          return authorization == null
+              ? peer
+              : new Relay.Peer(
+                  peer.in(),
+                  new Authorized(peer.out(), authorization),
+                  peer.endOutput(),
+                  peer.end());
         });
   }
 

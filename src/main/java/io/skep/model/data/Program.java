@@ -58,7 +58,7 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
   public boolean sameAs(Program other) {
     List<String> words = withoutOptions();
     return words.equals(other.withoutOptions())
-        && (repository(image).equals(repository(other.image))
+        && (ImageName.repository(image).equals(ImageName.repository(other.image))
             || (!imageId.isEmpty() && imageId.equals(other.imageId))
             || runsDatabase());
   }
@@ -76,10 +76,5 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
     List<String> lead = all.stream().takeWhile(word -> !word.startsWith("-")).toList();
     String last = lead.isEmpty() ? "sh" : lead.getLast().replaceFirst(".*/", "");
     return INTERPRETER.matcher(last).matches() ? all : lead;
-  }
-
-  /** Returns the name of an image without its tag and digest. */
-  public static String repository(String image) {
-    return ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 }

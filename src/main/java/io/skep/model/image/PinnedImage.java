@@ -63,6 +63,17 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
     return TAG.matcher(tag).matches();
   }
 
+  /**
+   * Returns the repository of a pinned image, if a reference is its whole name or its tag. Only
+   * these forms can be judged by the right {@code use:image}; nodes refuse all others.
+   */
+  public static Optional<String> repositoryOf(String reference) {
+    String name = ImageName.familiar(reference);
+    return of(name)
+        .map(PinnedImage::repository)
+        .or(() -> Optional.of(name).filter(PinnedImage::isTag).map(ImageName::repository));
+  }
+
   /** Whether this is the tag of a build of the image with that familiar name. */
   public static boolean isTagOf(String tag, String name) {
     return tag.startsWith(shortened(name) + MARK) && isTag(tag);

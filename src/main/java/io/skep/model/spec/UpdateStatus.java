@@ -24,6 +24,9 @@ public record UpdateStatus(
   /** The same for one that had failed, which only the next deployment starts. */
   public static final String HAD_FAILED = "deployment taken back; it had failed before";
 
+  /** Begins the reason of an update that has failed before it replaced any task. */
+  public static final String MISSING_IMAGE = "a missing image: ";
+
   private static final String HAS_IMAGE = "; the nodes have its image";
 
   /** Creates a status. */
@@ -38,6 +41,11 @@ public record UpdateStatus(
   /** Returns it with the note that its nodes have an image that is pinned by its ID. */
   public UpdateStatus withImage() {
     return new UpdateStatus(state, startedAt, completedAt, message + HAS_IMAGE);
+  }
+
+  /** Whether the update has failed because its image could not be delivered. */
+  public boolean lacksImage() {
+    return message != null && message.contains(" due to " + MISSING_IMAGE);
   }
 
   /** Whether it has that note. */

@@ -1,5 +1,8 @@
 package io.skep.protocol.login;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+
 /** Asks registries whether they accept a login. */
 @FunctionalInterface
 public interface LoginCheck {
@@ -21,4 +24,9 @@ public interface LoginCheck {
    * @param login the value of {@code X-Registry-Auth}; empty for none
    */
   Verdict of(String image, String login);
+
+  /** Returns the answer of {@code GET /distribution/{name}/json}; empty if it fails. Blocks. */
+  default Optional<JsonNode> describe(String image, String login) {
+    return Optional.empty();
+  }
 }

@@ -132,11 +132,7 @@ final class ImageCarrierTest {
   private static EngineHost host(String name, boolean containerd) {
     EngineHost host = EngineHost.start(name);
     if (containerd) {
-      String busybox = host.folder().resolve("busybox.tar").toString();
-      host.docker().ok("save", "-o", busybox, "busybox");
-      host.stopEngine();
-      host.startEngine(List.of("--feature", "containerd-snapshotter"));
-      host.docker().ok("load", "-i", busybox);
+      host.useContainerdStore();
     }
     return host;
   }

@@ -9,6 +9,7 @@ import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.automation.Load;
+import io.skep.model.image.BuildTag;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.node.Platform;
@@ -20,8 +21,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,7 @@ public final class DockerExchange implements ImageExchange {
   private final boolean local;
   private final Map<String, String> configs = remembered();
   private final Map<String, Long> sizes = remembered();
+  private final Map<String, Long> buildTimes = remembered();
   private final Map<String, JsonNode> inspections = remembered();
   private volatile @Nullable Store store;
 
@@ -135,7 +140,7 @@ public final class DockerExchange implements ImageExchange {
                     idOf(image),
                     new Platform(image.path("Architecture").asText(), image.path("Os").asText()),
                     millis(image.path("Created")),
-                    millis(image.at("/Metadata/LastTagTime")),
+                    lastChosen(name, image),
                     isPulled(image),
                     tags(image).stream().anyMatch(PinnedImage::isTag),
                     engine
@@ -145,6 +150,23 @@ public final class DockerExchange implements ImageExchange {
                         .map(each -> each.path("Labels").path(TaskLabels.SERVICE_ID).asText())
                         .distinct()
                         .toList()));
+  }
+
+  /**
+   * Returns when an image last got a tag. The engine has one time for all its tags, and that of a
+   * {@link BuildTag} does not count, as such a build may never be released.
+   */
+  private long lastChosen(String name, JsonNode image) {
+    String id = image.path("Id").asText();
+    long tagged = millis(image.at("/Metadata/LastTagTime"));
+    if (BuildTag.matches(name)) {
+      buildTimes.put(id, tagged);
+      return tagged;
+    }
+    return Objects.equals(buildTimes.get(id), tagged)
+            || tags(image).stream().anyMatch(BuildTag::matches)
+        ? 0
+        : tagged;
   }
 
   private static long millis(JsonNode time) {
@@ -177,24 +199,35 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /**
-   * See {@link Engine#runnable}. An image that is only here as a pinned one cannot be run by its ID
-   * or its tag, as nobody has checked the right to use it then.
+   * See {@link Engine#runnable}. An image that is only here as a pinned one, or as a build that is
+   * not released, cannot be run by its ID, a digest or such a tag, as nobody has checked the right
+   * to use it then.
    */
   public String runnable(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
-    boolean isAbsent =
-        pinned.isPresent()
-            ? !isKept(pinned.get())
-            : (ID.matcher(reference).matches() || PinnedImage.isTag(reference))
-                && inspect(reference)
-                    .map(DockerExchange::tags)
-                    .filter(tags -> !tags.isEmpty() && tags.stream().allMatch(PinnedImage::isTag))
-                    .isPresent();
+    boolean isAbsent = pinned.map(it -> !isKept(it)).orElseGet(() -> isPrivate(reference));
     String name = pinned.map(PinnedImage::tag).orElse(reference);
     if (isAbsent) {
       throw EngineException.notFound("No such image: " + name);
     }
     return name;
+  }
+
+  /** The classic store knows a digest only from a registry; that of containerd gives all one. */
+  private boolean isPrivate(String reference) {
+    boolean mayBe =
+        reference.contains("@")
+            ? store().containerd()
+            : ID.matcher(reference).matches() || isPrivateTag(reference);
+    return mayBe
+        && inspectIfValid(reference)
+            .map(DockerExchange::tags)
+            .filter(tags -> !tags.isEmpty() && tags.stream().allMatch(DockerExchange::isPrivateTag))
+            .isPresent();
+  }
+
+  private static boolean isPrivateTag(String tag) {
+    return PinnedImage.isTag(tag) || BuildTag.matches(tag);
   }
 
   /** The ID alone does not do, as the right to an image goes by its name. */
@@ -203,26 +236,30 @@ public final class DockerExchange implements ImageExchange {
     if (isKept(image)) {
       return true;
     }
+    boolean isShortened = image.tag().length() - image.repository().length() > 128;
+    Predicate<JsonNode> isIt = found -> idOf(found).equals(image.id());
     Optional<JsonNode> named =
         inspect(image.name())
+            .filter(isIt)
             .or(
                 () ->
-                    image.tag().length() - image.repository().length() > 128
-                        ? byStart(image)
-                        : Optional.empty())
-            .filter(found -> idOf(found).equals(image.id()));
+                    beginningWith(image.repository() + ":" + BuildTag.PREFIX)
+                        .filter(isIt)
+                        .findFirst())
+            .or(
+                () ->
+                    isShortened
+                        ? beginningWith(image.name()).filter(isIt).findFirst()
+                        : Optional.empty());
     named.ifPresent(found -> tag(found.path("Id").asText(), image));
     return named.isPresent();
   }
 
-  /** Finds an image whose tag was too long to be kept whole in its pinned name. */
-  private Optional<JsonNode> byStart(PinnedImage image) {
+  private Stream<JsonNode> beginningWith(String name) {
     return engine
-        .list("/images/json", "{\"reference\":[\"" + image.name() + "*\"]}")
+        .list("/images/json", "{\"reference\":[\"" + name + "*\"]}")
         .valueStream()
-        .flatMap(each -> inspect(each.path("Id").asText()).stream())
-        .filter(found -> idOf(found).equals(image.id()))
-        .findFirst();
+        .flatMap(each -> inspect(each.path("Id").asText()).stream());
   }
 
   private void tag(String id, PinnedImage image) {

@@ -19,6 +19,11 @@ public final class ImageName {
     return isTagged(brief) ? brief : brief + ":latest";
   }
 
+  /** The short form of the name, without tag and digest. */
+  public static String repository(String name) {
+    return familiar(name).replaceFirst("(:[^:/@]*)?(@.*)?$", "");
+  }
+
   /** Whether the name has a tag or a digest. */
   public static boolean isTagged(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;

@@ -59,6 +59,11 @@ public record Mount(
     return !readOnly && !SpecFaults.isEmpty(source);
   }
 
+  /** Whether its source is an image. */
+  public boolean isImage() {
+    return "image".equals(type);
+  }
+
   /** Whether it is a volume without a name. */
   public boolean lacksName() {
     return "volume".equals(type) && SpecFaults.isEmpty(source);

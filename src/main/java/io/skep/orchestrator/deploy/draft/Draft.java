@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,18 @@ public record Draft(
       List<String> warnings,
       List<String> problems) {
     this(spec, changes, view, compared, warnings, problems, null);
+  }
+
+  /** Returns it without some of its warnings. */
+  Draft without(Predicate<String> warning) {
+    return new Draft(
+        spec,
+        changes,
+        view,
+        compared,
+        warnings.stream().filter(warning.negate()).toList(),
+        problems,
+        reading);
   }
 
   /** Returns the event that starts it. */

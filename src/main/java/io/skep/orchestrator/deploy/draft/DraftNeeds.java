@@ -18,6 +18,7 @@ import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.SwarmView;
@@ -58,7 +59,20 @@ public final class DraftNeeds {
     changes.removals().forEach(object -> all.existing(Verb.DELETE, object));
     Stream.concat(changes.stops().stream(), changes.starts().stream())
         .forEach(_ -> all.add(List.of(TO_TAKE_OVER), ""));
+    if (!draft.problems().isEmpty()) {
+      // A refused service has no step, but the refusal may describe what the stack has.
+      all.add(toReadStack(draft), draft.spec().stack());
+    }
     return all.needs;
+  }
+
+  /** Returns what it takes to read all services that the stack has now. */
+  public static List<Action> toReadStack(Draft draft) {
+    return draft.view().services().values().stream()
+        .map(each -> each.value().spec())
+        .filter(spec -> spec.label(StackSpec.NAMESPACE).equals(Optional.of(draft.spec().stack())))
+        .map(spec -> new Action(Verb.READ, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels())))
+        .toList();
   }
 
   private void existing(Verb verb, SharedObject object) {

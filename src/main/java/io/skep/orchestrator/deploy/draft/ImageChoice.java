@@ -4,7 +4,6 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
-import io.skep.model.data.Program;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.container.ImageName;
 import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
@@ -62,7 +61,12 @@ final class ImageChoice {
           .heardByClient()
           .ifPresent(
               heard ->
-                  remarks.warn(
+                  remarks.refuseIf(
+                      image.hasDigest()
+                          && (image.updates()
+                              || (image.isRefusedToClient()
+                                  && !image.login().isEmpty()
+                                  && !image.keeps())),
                       image.service(),
                       "nodes can pull its image, but "
                           + heard.reason(name, !image.login().isEmpty())
@@ -87,8 +91,10 @@ final class ImageChoice {
     }
     if (image.hasDigest()) {
       if (!image.shunsRegistry()) {
-        remarks.warn(
-            image.service(), reason + ", so it keeps its image" + registry.remedy() + orBuild());
+        remarks.refuseIf(
+            image.updates(),
+            image.service(),
+            reason + ", so it keeps its image" + registry.remedy() + orBuild());
       }
       return Optional.empty();
     }
@@ -109,7 +115,7 @@ final class ImageChoice {
   }
 
   private String right() {
-    return "use:image:name=" + Program.repository(name);
+    return "use:image:name=" + ImageName.repository(name);
   }
 
   private Optional<Pin> built(Remarks remarks) {
@@ -201,12 +207,13 @@ final class ImageChoice {
   }
 
   /**
-   * Whether a deployment of the build has succeeded since anybody last chose it. After one that has
-   * failed, people correct the files and mean the same build.
+   * Whether a deployment of the build has succeeded, and nobody has chosen the build again since
+   * the service left it. After one that has failed, people correct the files and mean the same
+   * build.
    */
-  private static boolean hasReleased(Deployment deployment, Build build) {
+  private boolean hasReleased(Deployment deployment, Build build) {
     return deployment.state() == DeploymentState.SUCCEEDED
-        && build.image().chosen() < deployment.updatedAt().toEpochMilli();
+        && build.image().chosen() < image.leftAfter(deployment).toEpochMilli();
   }
 
   /**

@@ -23,7 +23,9 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
   /** What the author may not know or use, beyond what the stack itself names. */
   public enum Hidden {
     CONTAINERS,
-    VOLUMES
+    VOLUMES,
+    /** Some services that the stack has. */
+    SERVICES
   }
 
   /** Returns what the nodes must be asked; nothing if the draft is refused anyway. */
@@ -63,6 +65,14 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
 
   /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
   public Draft completed(Inventories answers) {
+    Draft checked = checked(answers);
+    Remarks remarks = new Remarks();
+    VolumeChecks.splitVolumes(checked).forEach(remarks.warnings::add);
+    Draft whole = remarks.addTo(checked, checked.changes());
+    return hidden.contains(Hidden.SERVICES) ? whole.without(StackDraft::namesOrphan) : whole;
+  }
+
+  private Draft checked(Inventories answers) {
     if (query().asksNothing()) {
       return draft;
     }

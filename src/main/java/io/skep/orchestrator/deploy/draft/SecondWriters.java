@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
-import io.skep.model.data.Program;
 import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.deploy.Holdings;
@@ -129,7 +129,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
   }
 
   static boolean sameProgram(String image, String other) {
-    return Program.repository(image).equals(Program.repository(other));
+    return ImageName.repository(image).equals(ImageName.repository(other));
   }
 
   /** Whether a volume or path is not one of those to which all programs of a host may write. */

@@ -1,11 +1,14 @@
 package io.skep.orchestrator.deploy.draft;
 
 import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ImageStep;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
+import io.skep.model.Sealed;
+import io.skep.model.image.BuildTag;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.ImageTracking;
@@ -18,6 +21,8 @@ import io.skep.orchestrator.deploy.draft.StackImages.Reach;
 import io.skep.orchestrator.deploy.draft.StackOptions.Pin;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,12 +57,7 @@ final class ServiceImage {
     this.policy =
         stack.options().keptImages().policy(declared, present == null ? null : present.spec());
     this.nodes = new NodeFacts(view, Inventories.NONE);
-    this.tasks =
-        view.serviceNamed(service.name()).stream()
-            .flatMap(id -> view.tasksOf(id).stream())
-            .map(id -> view.task(id).orElseThrow().value())
-            .filter(Task::isRunnable)
-            .toList();
+    this.tasks = allTasks().filter(Task::isRunnable).toList();
   }
 
   static Optional<Service> present(SwarmView view, StackService service) {
@@ -74,12 +74,18 @@ final class ServiceImage {
           new LocalBuilds(
               stack.view(),
               stack.facts(),
-              name,
+              localName(),
               nodes.eligible(declared).stream()
                   .filter(id -> !nodes.node(id).isDrained())
                   .collect(Collectors.toCollection(TreeSet::new)));
     }
     return builds;
+  }
+
+  /** Returns the name under which a manager has the image: that of its own build, if it has one. */
+  private String localName() {
+    String build = stack.hints().build();
+    return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
   }
 
   Optional<Build> local() {
@@ -182,7 +188,7 @@ final class ServiceImage {
   }
 
   Stream<String> names() {
-    return Stream.concat(Stream.of(name), pin().stream().map(it -> it.image().tag()));
+    return Stream.concat(Stream.of(localName()), pin().stream().map(it -> it.image().tag()));
   }
 
   Stream<NodeId> nodes() {
@@ -212,16 +218,19 @@ final class ServiceImage {
             .distinct()
             .limit(MOST_ASKED)
             .toList();
-    boolean isSameRegistry =
-        present != null
-            && ImageName.registry(present.spec().image()).equals(ImageName.registry(name));
     return Optional.of(
-        new StackImages.Lookup(
-            service(),
-            name,
-            askers,
-            login(),
-            present != null && isSameRegistry ? present.registryAuth() : null));
+        new StackImages.Lookup(service(), name, askers, login(), storedLogin().orElse(null)));
+  }
+
+  /** Returns the login of the service, if it is for the registry of this image. */
+  Optional<Sealed> storedLogin() {
+    return Optional.ofNullable(present)
+        .filter(it -> ImageName.shareRegistry(it.spec().image(), name))
+        .map(Service::registryAuth);
+  }
+
+  boolean isRefusedToClient() {
+    return heardByClient().filter(it -> it.kind() == RegistryVerdict.Kind.LOGIN).isPresent();
   }
 
   List<NodeId> tasksNodes() {
@@ -274,7 +283,45 @@ final class ServiceImage {
             deployment ->
                 deployment.changes().services().stream()
                     .anyMatch(step -> step.changes() && step.name().equals(service())))
+        .filter(
+            deployment ->
+                deployment.state() != DeploymentState.SUCCEEDED || !hasKeptImage(deployment))
         .toList();
+  }
+
+  /**
+   * Returns when the service left the build that a deployment had given it: at the first task with
+   * its present image since then.
+   */
+  Instant leftAfter(Deployment deployment) {
+    return allTasks()
+        .filter(this::hasPin)
+        .map(Task::createdAt)
+        .filter(deployment.updatedAt()::isBefore)
+        .min(Comparator.naturalOrder())
+        .orElse(deployment.updatedAt());
+  }
+
+  /** Whether the last task that a deployment started has the present image, and not one it sent. */
+  private boolean hasKeptImage(Deployment deployment) {
+    return allTasks()
+        .filter(
+            task ->
+                task.createdAt().isAfter(deployment.origin().time())
+                    && !task.createdAt().isAfter(deployment.updatedAt()))
+        .max(Comparator.comparing(Task::createdAt))
+        .filter(this::hasPin)
+        .isPresent();
+  }
+
+  private Stream<Task> allTasks() {
+    return stack.view().serviceNamed(service()).stream()
+        .flatMap(id -> stack.view().tasksOf(id).stream())
+        .map(id -> stack.view().task(id).orElseThrow().value());
+  }
+
+  private boolean hasPin(Task task) {
+    return PinnedImage.in(task.spec()).equals(pin().map(Pin::image));
   }
 
   boolean runs(Build build) {

@@ -61,6 +61,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the changes that give a stack what its files declare. For one use. */
 public final class StackDraft {
+  private static final String ORPHAN = " is not in the files, and stays; --prune removes it";
+
   private final StackSpec stack;
   private final StackOptions options;
   private final Tools tools;
@@ -347,8 +349,13 @@ public final class StackDraft {
               List.of(),
               new ServiceId(tools.ids().get())));
     } else {
-      warnings.add(name + " is not in the files, and stays; --prune removes it");
+      warnings.add(name + ORPHAN);
     }
+  }
+
+  /** Whether a warning names a service that the stack has and its files do not. */
+  static boolean namesOrphan(String warning) {
+    return warning.endsWith(ORPHAN);
   }
 
   /**

@@ -9,8 +9,8 @@ import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
-import io.skep.model.data.Program;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
@@ -69,7 +69,7 @@ public record StackImages(
                     new Action(verb, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels()))))) {
       return Reach.NOTHING;
     }
-    String repository = Program.repository(DeclaredSpec.image(service.spec()));
+    String repository = ImageName.repository(DeclaredSpec.image(service.spec()));
     return ImageNames.toUse(repository, present).stream().allMatch(rights::allow)
         ? Reach.PIN
         : Reach.ASK;
@@ -78,6 +78,23 @@ public record StackImages(
   /** Returns the same with further answers. */
   public StackImages knowing(ImageFacts more) {
     return new StackImages(view, stack, options, hints, reach, more);
+  }
+
+  /** Returns the same with further digests, by the images as the files name them. */
+  public StackImages resolving(Map<String, StackOptions.Resolved> more) {
+    return new StackImages(view, stack, options.withImages(more), hints, reach, facts);
+  }
+
+  /**
+   * Returns the images whose registry has refused the client, each with a login that a service of
+   * this image has stored. Without a digest, the service would stay with its old release.
+   */
+  public Map<String, Sealed> storedLogins() {
+    Map<String, Sealed> logins = new TreeMap<>();
+    images()
+        .filter(image -> !image.shunsRegistry() && image.isRefusedToClient())
+        .forEach(image -> image.storedLogin().ifPresent(login -> logins.put(image.written, login)));
+    return logins;
   }
 
   private Stream<ServiceImage> images() {

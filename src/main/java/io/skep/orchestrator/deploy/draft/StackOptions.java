@@ -3,6 +3,7 @@ package io.skep.orchestrator.deploy.draft;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.Platform;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,12 @@ public record StackOptions(
   StackOptions withPins(Map<String, Pin> chosen) {
     return new StackOptions(
         prune, images, keepDigests, registryAuth, keepsVolumes, keptImages, chosen);
+  }
+
+  StackOptions withImages(Map<String, Resolved> more) {
+    Map<String, Resolved> all = new HashMap<>(images);
+    all.putAll(more);
+    return new StackOptions(prune, all, keepDigests, registryAuth, keepsVolumes, keptImages, pins);
   }
 
   Optional<Pin> pinOf(ServiceSpec declared) {

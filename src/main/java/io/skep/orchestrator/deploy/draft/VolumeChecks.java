@@ -7,8 +7,10 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.data.CopyState;
+import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
@@ -20,6 +22,7 @@ import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,12 +57,7 @@ record VolumeChecks(
           .filter(volume -> !local(step.from()).contains(volume) && !volume.contains(".Service."))
           .forEach(volume -> inherited(volume, step));
     }
-    steps.stream()
-        .flatMap(
-            step ->
-                local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
-        .distinct()
-        .forEach(this::shared);
+    newVolumes().forEach(this::shared);
     steps.stream()
         .filter(step -> step.action() == ServiceStep.Action.REMOVE)
         .forEach(step -> warnings.addAll(DataRisks.leftAnonymous(view, step.name(), null)));
@@ -177,22 +175,32 @@ record VolumeChecks(
     return false;
   }
 
+  private Stream<String> newVolumes() {
+    return steps.stream()
+        .flatMap(
+            step ->
+                local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
+        .distinct();
+  }
+
+  private List<ServiceSpec> users(String volume) {
+    return steps.stream()
+        .flatMap(
+            step ->
+                (step.changes()
+                        ? Optional.ofNullable(step.to()).map(ServiceStep.Version::spec)
+                        : view.service(step.id()).map(each -> each.value().spec()))
+                    .stream())
+        .filter(
+            spec ->
+                Holdings.mounts(spec.taskTemplate())
+                    .anyMatch(mount -> volume.equals(mount.source())))
+        .toList();
+  }
+
   private void shared(String volume) {
-    List<ServiceSpec> users =
-        steps.stream()
-            .flatMap(
-                step ->
-                    (step.changes()
-                            ? Optional.ofNullable(step.to()).map(ServiceStep.Version::spec)
-                            : view.service(step.id()).map(each -> each.value().spec()))
-                        .stream())
-            .filter(
-                spec ->
-                    Holdings.mounts(spec.taskTemplate())
-                        .anyMatch(mount -> volume.equals(mount.source())))
-            .toList();
     List<ServiceSpec> writers =
-        users.stream()
+        users(volume).stream()
             .filter(
                 spec -> LocalVolumes.of(DeclaredSpec.task(spec)).contains(volume) && !isFree(spec))
             .toList();
@@ -207,14 +215,35 @@ record VolumeChecks(
                       "%s and %s run the same program on the volume %s; a database would ruin its files"
                           .formatted(one.name(), other.name(), volume)));
     }
-    if (users.size() > 1
-        && users.stream().flatMap(spec -> eligible(spec).stream()).distinct().count() > 1) {
-      warnings.add(
-          "%s use the volume %s, but each node has its own; constrain them to one node to share files"
-              .formatted(
-                  users.stream().map(ServiceSpec::name).collect(Collectors.joining(" and ")),
-                  volume));
-    }
+  }
+
+  /**
+   * Returns a warning for each volume whose users may run on different nodes. The draft must have
+   * its {@link DataPlacement} already, which usually keeps them together.
+   */
+  static Stream<String> splitVolumes(Draft draft) {
+    VolumeChecks checks =
+        new VolumeChecks(draft.view(), draft.changes().services(), List.of(), List.of());
+    return checks.newVolumes().flatMap(volume -> checks.split(volume).stream());
+  }
+
+  private Optional<String> split(String volume) {
+    List<ServiceSpec> users = users(volume);
+    return users.size() > 1 && users.stream().flatMap(this::possibleNodes).distinct().count() > 1
+        ? Optional.of(
+            "%s use the volume %s, but each node has its own; constrain them to one node to share files"
+                .formatted(
+                    users.stream().map(ServiceSpec::name).collect(Collectors.joining(" and ")),
+                    volume))
+        : Optional.empty();
+  }
+
+  private Stream<NodeId> possibleNodes(ServiceSpec spec) {
+    Collection<String> hosts = DataHosts.of(spec).values();
+    NodeFacts nodes = new NodeFacts(view, Inventories.NONE);
+    return hosts.size() < Math.max(1, spec.replicas().orElse(1L))
+        ? eligible(spec).stream()
+        : hosts.stream().flatMap(host -> nodes.named(host).stream());
   }
 
   private static List<?> program(ServiceSpec spec) {

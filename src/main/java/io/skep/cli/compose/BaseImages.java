@@ -1,0 +1,120 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.container.ImageName;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Makes a build start from the images that the same command has built before it. These have only
+ * their build tags so far, and their usual names still lead to the last release.
+ *
+ * @param tags the build tag of each, by its familiar name
+ */
+record BaseImages(Map<String, String> tags) {
+  private static final Pattern ARG = Pattern.compile("(?im)^[ \\t]*ARG[ \\t]+(.*)$");
+  private static final Pattern DEFAULT = Pattern.compile("(\\w+)=(\"[^\"]*\"|'[^']*'|\\S*)");
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?-([^}]*))?})");
+  private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM\\s.*\\sAS[ \\t]+(\\S+)");
+  private static final Pattern REFERENCE =
+      Pattern.compile(
+          "(?im)(^(?:\\xEF\\xBB\\xBF)?[ \\t]*FROM(?:[\\s\\\\]+--\\S+)*[\\s\\\\]+|--from=|--mount=\\S*?\\bfrom=)([^\\s,]+)");
+
+  /**
+   * Changes the {@code build} of a service. A Dockerfile that must change is copied to a new file.
+   *
+   * @param variables give the arguments that have no value
+   */
+  void applyTo(ObjectNode build, Path copy, UnaryOperator<String> variables) throws IOException {
+    Map<String, String> arguments = new HashMap<>();
+    build
+        .path("args")
+        .forEachEntry(
+            (name, value) ->
+                arguments.put(name, value.isNull() ? variables.apply(name) : literal(value)));
+    if (build.get("additional_contexts") instanceof ObjectNode contexts) {
+      for (Map.Entry<String, JsonNode> each : List.copyOf(contexts.properties())) {
+        String image = each.getValue().asText().replaceFirst("^docker-image://", "");
+        if (!image.equals(each.getValue().asText())) {
+          contexts.put(
+              each.getKey(),
+              "docker-image://" + tags.getOrDefault(ImageName.familiar(image), image));
+        }
+      }
+    }
+    String context = literal(build.path("context"));
+    if (build.hasNonNull("dockerfile_inline")) {
+      build.put(
+          "dockerfile_inline",
+          replaced(literal(build.path("dockerfile_inline")), arguments).replace("$", "$$"));
+    } else if (!Builds.isRemote(context)) {
+      Path file =
+          Path.of(context)
+              .resolve(
+                  build.hasNonNull("dockerfile")
+                      ? literal(build.path("dockerfile"))
+                      : "Dockerfile");
+      // Latin-1 keeps each byte. The builder itself reports a file that is missing.
+      String text =
+          Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+      String changed = replaced(text, arguments);
+      if (!changed.equals(text)) {
+        Files.writeString(copy, changed, StandardCharsets.ISO_8859_1);
+        Path ignored = Path.of(file + ".dockerignore");
+        if (Files.exists(ignored)) {
+          Files.copy(ignored, Path.of(copy + ".dockerignore"));
+        }
+        build.put("dockerfile", copy.toString().replace("$", "$$"));
+      }
+    }
+  }
+
+  private static String literal(JsonNode value) {
+    return value.asText().replace("$$", "$");
+  }
+
+  /** Returns a Dockerfile with build tags in {@code FROM}, {@code --from} and {@code --mount}. */
+  String replaced(String dockerfile, Map<String, String> arguments) {
+    Map<String, String> values = new HashMap<>(arguments);
+    values.values().removeIf(String::isEmpty);
+    ARG.matcher(dockerfile)
+        .results()
+        .flatMap(line -> DEFAULT.matcher(line.group(1)).results())
+        .forEach(it -> values.putIfAbsent(it.group(1), expanded(it.group(2), values)));
+    return REFERENCE
+        .matcher(dockerfile)
+        .replaceAll(
+            found -> {
+              String image = expanded(found.group(2), values);
+              boolean isStage =
+                  STAGE
+                      .matcher(dockerfile.substring(0, found.start()))
+                      .results()
+                      .anyMatch(stage -> stage.group(1).equalsIgnoreCase(image));
+              String tag = isStage ? null : tags.get(ImageName.familiar(image));
+              return Matcher.quoteReplacement(tag == null ? found.group() : found.group(1) + tag);
+            });
+  }
+
+  private static String expanded(String text, Map<String, String> values) {
+    return VARIABLE
+        .matcher(text.replaceAll("[\"']", ""))
+        .replaceAll(
+            it ->
+                Matcher.quoteReplacement(
+                    values.getOrDefault(
+                        Objects.requireNonNullElse(it.group(1), it.group(2)),
+                        Objects.requireNonNullElse(it.group(3), ""))));
+  }
+}

@@ -1,0 +1,61 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.NodeId;
+import io.skep.model.image.PinnedImage;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The pinned images that a deployment takes from the past: in an undo, or where a file names one in
+ * full. No registry has them, and every node may have removed them since.
+ */
+public record EarlierImages(Draft draft) {
+  private Stream<Map.Entry<String, PinnedImage>> wanted() {
+    return draft.changes().services().stream()
+        .flatMap(
+            step ->
+                Stream.ofNullable(step.to())
+                    .map(ServiceStep.Version::spec)
+                    .filter(spec -> spec.replicas().orElse(1L) > 0)
+                    .filter(
+                        spec ->
+                            draft.spec().undoes() != null
+                                || DeclaredSpec.image(spec).equals(spec.image()))
+                    .flatMap(spec -> PinnedImage.of(spec.image()).stream())
+                    .map(image -> Map.entry(step.name(), image)));
+  }
+
+  /** Returns the names under which nodes may have them. */
+  public List<String> names() {
+    return wanted()
+        .flatMap(it -> Stream.of(it.getValue().tag(), it.getValue().name()))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the nodes that could send them. */
+  public List<NodeId> nodes() {
+    return draft.view().nodes().entrySet().stream()
+        .filter(node -> !node.getValue().value().isDown())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns a refusal for each image that no node has; none while a node has not answered. */
+  public List<String> refusals(ImageFacts facts) {
+    return wanted()
+        .filter(_ -> facts.found().keySet().containsAll(nodes()))
+        .filter(
+            it ->
+                facts.found().values().stream()
+                    .flatMap(List::stream)
+                    .noneMatch(found -> found.id().equals(it.getValue().id())))
+        .map(
+            it ->
+                "%s: no node has the image %s; deploy its sources with --build"
+                    .formatted(it.getKey(), it.getValue().tag()))
+        .toList();
+  }
+}
