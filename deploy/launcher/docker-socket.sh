@@ -92,6 +92,8 @@ link_docker_socket() {
 
 check_docker_socket() {
   has_systemd || die "docker-socket needs systemd; see 'Without systemd' in docs/reference/networks.md"
+  [ "$(systemctl show --value -p ActiveState snap.docker.dockerd.service)" != active ] ||
+    die "the engine is from the snap, which is not supported (expected: Docker CE or docker.io)"
   for unit in skep.service docker.service; do
     state=$(systemctl show --value -p LoadState "$unit")
     [ "$state" = loaded ] || die "$unit: $state (expected: an installed unit)"

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,6 +54,8 @@ public final class ContextCommand implements Callable<Integer> {
     String joined = user == null ? "" : admit(user, Path.of(host.getPath()));
     boolean exists = context("ls", "--quiet").lines().anyMatch(NAME::equals);
     context(exists ? "update" : "create", NAME, "--docker", "host=" + host);
+    // A confined docker command, as that of the snap, would fail from now on.
+    docker("--context", NAME, "version");
     context("use", NAME);
     options.print(
         spec,
@@ -83,7 +86,11 @@ public final class ContextCommand implements Callable<Integer> {
 
   /** Runs {@code docker context}, which alone knows the format of its files. */
   private String context(String... arguments) throws InterruptedException {
-    ProcessBuilder docker = new ProcessBuilder("docker", "context");
+    return docker(Stream.concat(Stream.of("context"), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  private String docker(String... arguments) throws InterruptedException {
+    ProcessBuilder docker = new ProcessBuilder("docker");
     docker.command().addAll(List.of(arguments));
     if (user != null) {
       docker.command().addAll(0, List.of("runuser", "--user", user, "--"));

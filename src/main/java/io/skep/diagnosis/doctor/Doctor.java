@@ -3,6 +3,7 @@ package io.skep.diagnosis.doctor;
 import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.DutyStatus;
+import io.skep.model.SnapEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,6 +125,14 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
   private Check engine(EngineSource source) {
     try {
       EngineState engine = source.describe();
+      Optional<String> snap =
+          engine.directories().stream()
+              .limit(1)
+              .flatMap(root -> SnapEngine.refusal(root.toString()).stream())
+              .findFirst();
+      if (snap.isPresent()) {
+        return Check.error("engine", snap.get());
+      }
       if (engine.inSwarm()) {
         return Check.warning(
             "engine",
