@@ -35,7 +35,7 @@ final class MovingSwarm implements AutoCloseable {
 
   /** Hosts whose names begin with {@code m} are managers, and the first makes the plan. */
   MovingSwarm(List<String> names) {
-    this.names = names;
+    this.names = new ArrayList<>(names);
     names.forEach(lan::address);
   }
 
@@ -67,6 +67,17 @@ final class MovingSwarm implements AutoCloseable {
     Awaitility.await()
         .atMost(LIMIT)
         .until(() -> docker().run("node", "update", option, name).exit() == 0);
+  }
+
+  /** Turns a worker off for good, and waits until Docker Swarm counts it as down. */
+  void lose(String name) {
+    daemons.remove(name).kill9();
+    machine(name).powerOff();
+    names.remove(name);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> docker().ok("node", "inspect", "-f", "{{.Status.State}}", name).equals("down"));
   }
 
   List<String> names() {

@@ -11,6 +11,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,20 +40,41 @@ public record Inventory(
    */
   public record Volume(VolumeSpec spec, String storage, List<String> attachedTo) {}
 
+  /** Whether the running tasks of a service have its spec. */
+  public enum Rollout {
+    SETTLED,
+    UPDATING,
+    /** Its update has stopped, and the old tasks have the previous spec. */
+    PAUSED,
+    /** Some tasks have a spec to which no rollback leads. */
+    STUCK
+  }
+
   /**
    * A service.
    *
    * @param ports with the numbers that the swarm has chosen
    * @param tasks the newest first; none in the swarm that is copied to
+   * @param rollout null in a file of release 0.4
    */
-  public record Service(String id, ServiceSpec spec, List<PortConfig> ports, List<Task> tasks) {
+  public record Service(
+      String id,
+      ServiceSpec spec,
+      List<PortConfig> ports,
+      List<Task> tasks,
+      @Nullable Rollout rollout) {
+    /** A service whose tasks have its spec. */
+    public Service(String id, ServiceSpec spec, List<PortConfig> ports, List<Task> tasks) {
+      this(id, spec, ports, tasks, Rollout.SETTLED);
+    }
+
     /** Whether it is a copy with a slot whose host was not known. */
     public boolean lacksHost() {
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
 
     Service with(ServiceSpec other) {
-      return new Service(id, other, ports, tasks);
+      return new Service(id, other, ports, tasks, rollout);
     }
 
     /** Returns how many tasks run. */
@@ -60,14 +82,31 @@ public record Inventory(
       return tasks.stream().filter(Task::runs).count();
     }
 
+    /** Whether its restart policy can leave a slot without a task. */
+    boolean mayEnd() {
+      RestartPolicy policy = RestartPolicy.of(spec.taskTemplate());
+      return !policy.alwaysRestarts() || policy.attemptLimit() > 0;
+    }
+
+    /** Returns how many of its slots, or of its nodes if it is global, the swarm keeps going. */
+    long liveSlots() {
+      return tasks.stream()
+          .filter(Task::isLive)
+          .map(it -> it.slot() + (spec.isGlobal() ? it.node() : ""))
+          .distinct()
+          .count();
+    }
+
     /**
      * Whether it has had tasks, and the swarm starts no more, as after a command that runs once.
      */
     boolean hasEnded() {
-      return !tasks.isEmpty()
-          && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts()
-          && tasks.stream().noneMatch(Task::wanted)
-          && tasks.getFirst().state().matches("complete|failed");
+      return !tasks.isEmpty() && mayEnd() && liveSlots() == 0;
+    }
+
+    /** Whether some of its replicas have ended for good, and others go on. */
+    boolean hasEndedInPart() {
+      return mayEnd() && liveSlots() > 0 && liveSlots() < spec.replicas().orElse(0L);
     }
   }
 
@@ -78,8 +117,24 @@ public record Inventory(
    * @param state as the API names it
    * @param wanted whether it should run, and has not ended
    * @param started whether it may have written to its volumes
+   * @param retired whether the swarm is done with it; a task that it is about to replace is not
    */
-  public record Task(long slot, String node, String state, boolean wanted, boolean started) {
+  public record Task(
+      long slot,
+      String node,
+      String state,
+      boolean wanted,
+      boolean started,
+      @Nullable Boolean retired) {
+    /** A file of release 0.4 does not say whether a task is retired. */
+    public Task {
+      retired = Objects.requireNonNullElse(retired, !wanted);
+    }
+
+    boolean isLive() {
+      return Boolean.FALSE.equals(retired);
+    }
+
     boolean runs() {
       return wanted && state.equals("running");
     }

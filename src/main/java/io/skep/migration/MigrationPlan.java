@@ -3,6 +3,7 @@ package io.skep.migration;
 import com.typesafe.config.ConfigFactory;
 import io.skep.migration.ImportStep.Action;
 import io.skep.model.EntityKind;
+import io.skep.model.NodePorts;
 import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.NetworkSpec;
@@ -67,9 +68,23 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                 nodeRefusals(source),
                 secretRefusals(steps),
                 doubts.refusals().stream(),
+                taskRefusals(source, scope).stream(),
                 steps.stream().flatMap(step -> refusal(step, source).stream()))
             .flatMap(each -> each)
             .toList());
+  }
+
+  /** Returns a refusal for each service that would not run as it does now. */
+  public static List<String> taskRefusals(Inventory source, ImportScope.WholeSwarm scope) {
+    ServiceImport services = new ImportPlan(source, source, Set.of(), scope).services();
+    return source.services().entrySet().stream()
+        .flatMap(
+            each ->
+                new RunningTasks(source, each.getKey(), each.getValue())
+                        .refusal(services.slotHosts(each.getValue()))
+                        .map(why -> "service " + each.getKey() + " " + why)
+                        .stream())
+        .toList();
   }
 
   private static boolean lacksValue(ImportStep step, Set<String> supplied) {
@@ -156,12 +171,13 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
         services(source, MigrationPlan::hasUnnamedVolume));
     note(
         warnings,
-        "These jobs still run, and are stopped",
-        services(source, service -> service.spec().runsToCompletion() && service.running() > 0));
-    note(
-        warnings,
         "These services lack tasks in Docker Swarm, so nothing waits for them",
-        services(source, it -> !it.hasEnded() && it.running() < it.spec().replicas().orElse(0L)));
+        services(
+            source,
+            it ->
+                !it.hasEnded()
+                    && !it.hasEndedInPart()
+                    && it.running() < it.spec().replicas().orElse(0L)));
     note(
         warnings,
         "These jobs stay in the file. 'skep import-swarm --from FILE --service NAME --yes' runs one",
@@ -187,10 +203,23 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                         it ->
                             warnings.add(
                                 "Raise a limit for service " + name + " first: " + it.message())));
-    if (source.nodesUp().stream().filter(Inventory.Node::manages).count() > 1) {
-      warnings.add("The managers must also reach each other at TCP port 2378");
+    List<Inventory.Node> managers =
+        source.nodesUp().stream().filter(Inventory.Node::manages).toList();
+    if (managers.size() > 1) {
+      warnings.add(
+          "The managers must also reach each other at TCP port "
+              + managers.stream()
+                  .map(MigrationPlan::raftPort)
+                  .distinct()
+                  .collect(Collectors.joining(", ")));
     }
     return warnings;
+  }
+
+  private static String raftPort(Inventory.Node manager) {
+    String port = manager.manager().replaceFirst(".*:", "");
+    return Integer.toString(
+        new NodePorts(port.matches("\\d{1,5}") ? Integer.parseInt(port) : 2377).raft());
   }
 
   private static boolean hasUnnamedVolume(Inventory.Service service) {

@@ -2,6 +2,7 @@ package io.skep.migration;
 
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.Placement;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import java.util.ArrayDeque;
@@ -66,6 +67,29 @@ public record ReturnPlan(
             });
     plan.addRounds(open);
     return plan;
+  }
+
+  /**
+   * Returns the other services that Docker Swarm would not start as they were, as their restart
+   * policy counts the stop of the move, or forgets their attempts. Each has its live slots.
+   */
+  public SortedMap<String, Long> renewed(Inventory saved, Inventory docker) {
+    SortedMap<String, Long> slots = new TreeMap<>();
+    saved
+        .services()
+        .forEach(
+            (name, service) -> {
+              RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
+              Inventory.Service present = docker.services().get(name);
+              if (present != null
+                  && present.id().equals(service.id())
+                  && !replicas.containsKey(name)
+                  && !service.spec().runsToCompletion()
+                  && (policy.attemptLimit() > 0 || (service.mayEnd() && !service.hasEnded()))) {
+                slots.put(name, service.liveSlots());
+              }
+            });
+    return slots;
   }
 
   /** Returns the services that Docker Swarm would start, and whose slots have data, by name. */

@@ -43,9 +43,16 @@ final class ServiceImport {
     long replicas = service.spec().replicas().orElse(1L);
     return replicas > 0
         && !service.spec().runsToCompletion()
-        && !service.hasEnded()
+        && !hasEnded(service)
         && (scope instanceof ImportScope.HostByHost
             || source.steadyTasks(service, Set.of()) >= replicas);
+  }
+
+  /** Host by host, a task that was stopped as its host left Docker Swarm has not ended. */
+  private boolean hasEnded(Inventory.Service service) {
+    return service.hasEnded()
+        && (scope instanceof ImportScope.WholeSwarm
+            || service.tasks().getFirst().state().matches("complete|failed"));
   }
 
   /** Returns the steps, those of databases first, as all others wait for them. */
@@ -88,6 +95,10 @@ final class ServiceImport {
     if (skipped.isPresent()) {
       return ImportStep.idle(Action.SKIP, SERVICE, name, skipped.get());
     }
+    Optional<String> unsettled = new RunningTasks(source, name, service).againstSpec();
+    if (unsettled.isPresent() && scope instanceof ImportScope.HostByHost) {
+      return ImportStep.idle(Action.WAIT, SERVICE, name, unsettled.get());
+    }
     List<String> awaited = volumes.awaitedBy(service.spec());
     // Its tasks would start at once with a volume of that name.
     if (awaited.stream().anyMatch(each -> target.volumes().containsKey(each))) {
@@ -108,9 +119,14 @@ final class ServiceImport {
       List<String> awaitedVolumes) {
     ServiceSpec spec = plain;
     List<String> notes = new ArrayList<>();
-    if (service.hasEnded() && spec.replicas().isPresent() && !named().contains(name)) {
+    if (hasEnded(service) && spec.replicas().isPresent() && !named().contains(name)) {
       spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
       notes.add("with 0 replicas, as it has ended and would run again");
+    } else if (service.hasEndedInPart() && scope instanceof ImportScope.WholeSwarm) {
+      spec = spec.withMode(new ServiceMode(new Replicated(service.liveSlots()), null, null, null));
+      notes.add(
+          "with %d of its replicas, as the others have ended and would run again"
+              .formatted(service.liveSlots()));
     }
     if (!hosts.isEmpty()
         && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)
@@ -168,7 +184,7 @@ final class ServiceImport {
     if (named().contains(name)) {
       return Optional.empty();
     }
-    if (copy.runsToCompletion() || (copy.isGlobal() && service.hasEnded())) {
+    if (copy.runsToCompletion() || (copy.isGlobal() && hasEnded(service))) {
       return Optional.of("the job would run again: copy it with --service");
     }
     if (scope instanceof ImportScope.WholeSwarm) {

@@ -131,4 +131,33 @@ final class MigrationPlanTest {
                 "db", "slot 1 has its data on w2, which is down",
                 "gap", "slot 3 has its data on m1, but Docker Swarm would fill slot 2 first"));
   }
+
+  @Test
+  void whatWouldNotRunAsItDoesIsRefused() {
+    String once = "'TaskTemplate':{'RestartPolicy':{'Condition':'none'}}";
+    old.source
+        .nodes()
+        .replaceAll(it -> it.hostname().equals("w2") ? it.withAvailability("pause") : it);
+    old.addWith("job", "app", "", "{'Mode':{'ReplicatedJob':{}}}", "0@w1:running");
+    old.add("paused", "app", volume("p"), "1@w2:running");
+    old.add("free", "app", "", "1@w2:running");
+    old.addWith(
+        "half", "app", "", "{'Mode':{'Global':{}}," + once + "}", "0@w1:running", "0@m1:failed");
+    assertThat(plan().refusals())
+        .satisfiesExactlyInAnyOrder(
+            it -> assertThat(it).startsWith("service job is a job that still runs"),
+            it ->
+                assertThat(it)
+                    .startsWith("service paused runs on w2")
+                    .endsWith("--availability active w2'"),
+            it -> assertThat(it).startsWith("service half has tasks that have ended"));
+  }
+
+  @Test
+  void theRaftPortFollowsFromTheControlPort() {
+    old.source
+        .nodes()
+        .add(new Inventory.Node("x", "m2", false, Map.of(), "active", "m2:12377", "linux", null));
+    assertThat(plan().warnings()).singleElement().asString().endsWith("TCP port 2378, 63074");
+  }
 }

@@ -89,7 +89,8 @@ final class OldSwarm {
         parts[1].isEmpty() ? "" : "id" + parts[1],
         parts[2],
         parts[2].matches("running|pending"),
-        !parts[2].matches("pending|rejected"));
+        !parts[2].matches("pending|rejected"),
+        null);
   }
 
   ImportStep step(String service, Inventory target, ImportScope scope, FoundData found) {

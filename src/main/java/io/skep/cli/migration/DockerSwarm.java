@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -92,8 +93,11 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     List<Inventory.Node> back = now.nodes().stream().filter(it -> up.contains(it.id())).toList();
     ReturnPlan plan = ReturnPlan.of(old, saved.scope(), now.withNodes(back), saved.doubts());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
+    SortedMap<String, Long> renewed = plan.renewed(old, now);
+    renewed.keySet().forEach(service -> renew(old, service, 0));
     progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));
     activate(old);
+    renewed.forEach((service, slots) -> renew(old, service, slots));
     if (plan.replicas().isEmpty()) {
       return plan;
     }
@@ -112,6 +116,41 @@ record DockerSwarm(ApiClient engine, Progress progress) {
       plan.replicas().forEach((service, replicas) -> scale(old, service, replicas));
     }
     return plan;
+  }
+
+  /** Gives a service new tasks in this many slots. A global one has no number, and is forced. */
+  private void renew(Inventory saved, String service, long slots) {
+    if (!Objects.requireNonNull(saved.services().get(service)).spec().isGlobal()) {
+      if (slots == 0) {
+        empty(saved, service);
+      } else {
+        scale(saved, service, slots);
+        scale(saved, service, slots); // so that a rollback does not lead to 0 replicas
+      }
+    } else if (slots > 0) {
+      Updates.spec(
+          engine,
+          "/services/" + id(saved, service),
+          spec ->
+              spec.withObject("/TaskTemplate")
+                  .put("ForceUpdate", spec.at("/TaskTemplate/ForceUpdate").asLong() + 1));
+    }
+  }
+
+  /**
+   * Scales a service to 0 until none of its tasks is listed. A slot with an ended task would count
+   * as filled, and each update removes only the newest of them.
+   */
+  private void empty(Inventory saved, String service) {
+    progress.require(
+        LIMIT,
+        () -> {
+          scale(saved, service, 0);
+          return SwarmReader.tasks(engine).getOrDefault(id(saved, service), List.of()).stream()
+              .map(task -> service + "." + task.slot() + " to be removed")
+              .distinct()
+              .toList();
+        });
   }
 
   private List<String> stopping(Inventory saved, Set<String> services) {
@@ -142,14 +181,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   /** Removes a service's tasks, as a pending one would start empty once other nodes are active. */
   private void withdraw(Inventory saved, ReturnPlan plan, String service) {
     plan.postpone(service);
-    scale(saved, service, 0);
-    progress.require(
-        LIMIT,
-        () ->
-            SwarmReader.tasks(engine).getOrDefault(id(saved, service), List.of()).stream()
-                .filter(Inventory.Task::wanted)
-                .map(task -> service + "." + task.slot() + " to be removed")
-                .toList());
+    empty(saved, service);
   }
 
   private static boolean isPlaced(List<Inventory.Task> tasks, long lastSlot) {

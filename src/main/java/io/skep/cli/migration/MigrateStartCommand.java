@@ -13,6 +13,7 @@ import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
+import io.skep.migration.MigrationPlan;
 import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataHosts;
 import java.io.IOException;
@@ -109,6 +110,13 @@ final class MigrateStartCommand implements Callable<Integer> {
     if (record.stage() == Stage.PAUSING) {
       swarm.pause();
       saved = saved.with(SwarmReader.source(host.engine()).withNodes(saved.inventory().nodes()));
+      List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
+      if (!refusals.isEmpty()) {
+        swarm.activate(saved.inventory());
+        host.folder().write(record.at(Stage.PLANNED));
+        throw new CommandFailed(
+            "nothing was stopped, as the swarm has just changed: " + String.join("; ", refusals));
+      }
       file.write(saved);
       record = host.folder().write(record.at(Stage.STOPPING));
     }

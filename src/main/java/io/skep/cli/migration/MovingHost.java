@@ -1,12 +1,17 @@
 package io.skep.cli.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.model.SnapEngine;
+import io.skep.model.UrlText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** This host during a migration, and the steps that every host takes. */
 record MovingHost(
@@ -31,8 +36,57 @@ record MovingHost(
     return host;
   }
 
+  /** Returns what only this host can tell against its move, each with a remedy. */
+  List<String> refusals() {
+    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK + "\"]}");
+    return Stream.concat(
+            SnapEngine.refusal(engine.get("/info").path("DockerRootDir").asText()).stream(),
+            engine
+                .get("/containers/json?filters=" + filter)
+                .valueStream()
+                .flatMap(this::againstRestart))
+        .distinct()
+        .toList();
+  }
+
+  /** A container goes on with an image that has lost its name, and with a path that is gone. */
+  private Stream<String> againstRestart(JsonNode container) {
+    String service = container.path("Labels").path("com.docker.swarm.service.name").asText();
+    Stream<String> paths =
+        container
+            .path("Mounts")
+            .valueStream()
+            .filter(mount -> mount.path("Type").asText().equals("bind"))
+            .map(mount -> mount.path("Source").asText())
+            .filter(path -> path.matches("\\p{ASCII}+") && Files.notExists(Path.of(path)))
+            .map(
+                path ->
+                    "service %s mounts %s, which this host no longer has; create it again"
+                        .formatted(service, path));
+    // The list shows the ID in place of a name that leads elsewhere.
+    String id = container.path("ImageID").asText();
+    String name =
+        container.path("Image").asText().equals(id)
+            ? engine
+                .get("/containers/" + container.path("Id").asText() + "/json")
+                .at("/Config/Image")
+                .asText()
+            : "";
+    return name.isEmpty() || name.contains("@") || id.contains(name)
+        ? paths
+        : Stream.concat(
+            paths,
+            Stream.of(
+                "service %s runs an image that %s no longer names on this host; keep it with 'docker tag %s %2$s', or replace it with 'docker service update --force %1$s'"
+                    .formatted(service, name, id)));
+  }
+
   /** Fails now on what would fail later, while the services are down. */
   void check() throws IOException {
+    List<String> refusals = refusals();
+    if (!refusals.isEmpty()) {
+      throw new CommandFailed("this host cannot move as it is: " + String.join("; ", refusals));
+    }
     skep.requireReady();
     SwarmDirectory directory = docker.directory();
     directory.dropLinks();

@@ -1,6 +1,5 @@
 package io.skep.cli.migration;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
@@ -37,13 +36,7 @@ record PlanReport(ObjectNode json) {
     }
     ArrayNode refusals = json.putArray("refusals");
     plan.refusals().forEach(refusals::add);
-    for (JsonNode service : host.engine().get("/services")) {
-      if (service.at("/UpdateStatus/State").asText().matches("updating|rollback_started")) {
-        refusals.add(
-            "service %s is being updated; wait until that ends, or roll it back"
-                .formatted(service.at("/Spec/Name").asText()));
-      }
-    }
+    host.refusals().forEach(refusals::add);
     return new PlanReport(json);
   }
 

@@ -7,6 +7,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.migration.Inventory;
 import io.skep.migration.ListedVolume;
 import io.skep.migration.ReturnHosts;
+import io.skep.migration.Rollouts;
 import io.skep.migration.compose.SwarmObjects;
 import io.skep.model.Immutable;
 import io.skep.model.UrlText;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -90,7 +92,9 @@ final class SwarmReader {
 
   /** Returns the swarm that is copied, without what a migration has added to it. */
   static Inventory source(ApiClient api) {
-    Inventory all = inventory(api, true, tasks(api));
+    Rollouts rollouts = new Rollouts(api.get("/services"));
+    Inventory all = inventory(api, true, tasks(api, rollouts::add));
+    all.services().replaceAll((_, service) -> rollouts.addTo(service));
     all.services().remove(SecretReader.SERVICE);
     all.networks().keySet().removeIf(WaitingHosts::isOwnNetwork);
     return all;
@@ -176,6 +180,11 @@ final class SwarmReader {
 
   /** Returns the tasks of each service by its id, the newest first. */
   static Map<String, List<Inventory.Task>> tasks(ApiClient api) {
+    return tasks(api, _ -> {});
+  }
+
+  private static Map<String, List<Inventory.Task>> tasks(
+      ApiClient api, Consumer<JsonNode> running) {
     record Dated(String service, Instant created, Inventory.Task task) {}
     List<Dated> all = new ArrayList<>();
     api.forEach(
@@ -184,6 +193,10 @@ final class SwarmReader {
           if (!json.path("DesiredState").asText().equals("remove")) {
             Instant created = OffsetDateTime.parse(json.path("CreatedAt").asText()).toInstant();
             all.add(new Dated(json.path("ServiceID").asText(), created, task(json)));
+            if (json.path("DesiredState").asText().equals("running")
+                && json.at("/Status/State").asText().equals("running")) {
+              running.accept(json);
+            }
           }
         });
     return all.stream()
@@ -208,7 +221,8 @@ final class SwarmReader {
         json.path("NodeID").asText(),
         state,
         !ended && !json.path("DesiredState").asText().equals("shutdown"),
-        started);
+        started,
+        json.path("DesiredState").asText().equals("shutdown"));
   }
 
   private static Inventory.Service service(JsonNode json, Map<String, List<Inventory.Task>> tasks) {

@@ -1,0 +1,116 @@
+package io.skep.migration;
+
+import io.skep.model.constraint.Constraint;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.TaskSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the services that would not run after a migration as they do now. All tasks are started
+ * anew from their specs, while Docker Swarm leaves a task alone whatever has changed around it.
+ */
+record RunningTasks(Inventory source, String name, Inventory.Service service) {
+
+  /** Returns why the spec of a service is not what its tasks run, with the remedy. */
+  Optional<String> againstSpec() {
+    return Optional.ofNullable(
+        switch (Objects.requireNonNullElse(service.rollout(), Inventory.Rollout.SETTLED)) {
+          case SETTLED -> null;
+          case UPDATING ->
+              "is being updated; wait until that ends. If it hangs, give it a spec that works with 'docker service update'";
+          case PAUSED ->
+              "has a paused update, and only the tasks from before it are known to work; run 'docker service rollback %s', or complete the update"
+                  .formatted(name);
+          case STUCK ->
+              "has tasks of an earlier spec, which a paused update or rollback has left; give it a spec that works with 'docker service update'";
+        });
+  }
+
+  /** Returns why a service would run another program, or more or fewer tasks, with the remedy. */
+  Optional<String> refusal(SlotHosts slots) {
+    if (service.spec().runsToCompletion()) {
+      return Optional.of("is a job that still runs; wait until it ends, or remove it")
+          .filter(_ -> service.running() > 0);
+    }
+    return againstSpec().or(() -> endedSlots(slots)).or(() -> stranded(slots));
+  }
+
+  /** Fewer replicas are no answer where a slot's number or node matters. */
+  private Optional<String> endedSlots(SlotHosts slots) {
+    boolean hasEndedOnANode =
+        service.spec().isGlobal()
+            && service.mayEnd()
+            && !service.hasEnded()
+            && usable()
+                .anyMatch(
+                    node ->
+                        service.tasks().stream()
+                            .noneMatch(it -> it.isLive() && it.node().equals(node.id())));
+    boolean needsNumbers =
+        service.hasEndedInPart()
+            && (!slots.sources().isEmpty() || service.spec().toString().contains(".Task.Slot"));
+    return hasEndedOnANode || needsNumbers
+        ? Optional.of(
+            "has tasks that have ended and would run again; start them with 'docker service update --force %s', or remove the service"
+                .formatted(name))
+        : Optional.empty();
+  }
+
+  /** Judges tasks that run where none could start now, as on a paused node. */
+  private Optional<String> stranded(SlotHosts slots) {
+    List<Inventory.Node> hosts =
+        service.tasks().stream()
+            .filter(Inventory.Task::runs)
+            .flatMap(task -> source.node(task.node()).stream())
+            .filter(node -> !node.down())
+            .toList();
+    List<Inventory.Node> usable = usable().toList();
+    boolean isTied =
+        service.spec().isGlobal()
+            || (!slots.sources().isEmpty()
+                && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely));
+    long perNode =
+        placement().map(Placement::maxReplicas).filter(max -> max > 0).orElse((long) hosts.size());
+    if (service.ports().stream()
+        .anyMatch(port -> "host".equals(port.publishMode()) && port.publishedPort() > 0)) {
+      perNode = 1;
+    }
+    long max = perNode;
+    boolean fits =
+        isTied
+            ? hosts.stream()
+                .allMatch(
+                    node -> usable.contains(node) && Collections.frequency(hosts, node) <= max)
+            : hosts.size() <= max * usable.size();
+    if (fits) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        hosts.stream()
+            .filter(node -> !node.availability().equals("active"))
+            .findFirst()
+            .map(
+                node ->
+                    "runs on %s, where no task can start; run 'docker node update --availability active %1$s'"
+                        .formatted(node.hostname()))
+            .orElse(
+                "has more tasks than its placement would start again; widen that, or scale it down"));
+  }
+
+  private Stream<Inventory.Node> usable() {
+    List<String> constraints = placement().map(Placement::constraints).orElse(List.of());
+    return source.nodesUp().stream()
+        .filter(node -> node.availability().equals("active"))
+        .filter(
+            node -> constraints.stream().allMatch(text -> node.mayMeet(Constraint.lenient(text))));
+  }
+
+  private Optional<Placement> placement() {
+    return Optional.ofNullable(service.spec().taskTemplate()).map(TaskSpec::placement);
+  }
+}
