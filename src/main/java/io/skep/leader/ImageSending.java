@@ -43,49 +43,69 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
   static final Principal PRINCIPAL = Principal.system("image-sender");
   static final Duration PAUSE = Duration.ofSeconds(2);
 
+  private static final String SILENT = "it does not answer";
+  private static final String CALLED_OFF = "it was called off";
   private static final Duration ANSWER = Duration.ofSeconds(10);
   private static final Duration PULL = Duration.ofHours(1);
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
-   * Gives a node the image of a task that is to start there, from a registry or from another node.
+   * Why a node lacks an image.
    *
-   * @return why the node lacks it; empty if it has it
+   * @param lasting whether the node has tried and failed; else a daemon may only be restarting
    */
-  String ensure(NodeId node, ServiceId id, TaskSpec task, BooleanSupplier wanted) {
+  record Lack(String why, boolean lasting) {}
+
+  /** Gives a node the image of a task that is to start there, from a registry or another node. */
+  Optional<Lack> ensure(NodeId node, ServiceId id, TaskSpec task, BooleanSupplier wanted) {
     Versioned<Service> service = term.view().current().service(id).orElse(null);
     String image = Optional.ofNullable(task.containerSpec()).map(ContainerSpec::image).orElse("");
     PinnedImage pinned = PinnedImage.of(image).orElse(null);
     if (service == null) {
-      return "its service was removed";
+      return Optional.of(new Lack("its service was removed", true));
     }
     if (pinned != null) {
       ImageDelivery delivery =
           new ImageDelivery(pinned, List.of(node), ImageDelivery.Copies.ONE, List.of());
-      String error =
-          run(pinned, delivery, service.desiredIndex(), wanted).orElse("it was called off");
+      String error = run(pinned, delivery, service.desiredIndex(), wanted).orElse(CALLED_OFF);
       // A delivery passes over a node that is away.
-      return !error.isEmpty() || has(node, pinned) ? error : "it does not answer";
+      return error.isEmpty() && has(node, pinned)
+          ? Optional.empty()
+          : Optional.of(new Lack(error.isEmpty() ? SILENT : error, false));
     }
-    if (ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER)
-            instanceof AgentAnswer.Images(var found)
-        && !found.isEmpty()) {
-      return "";
+    AgentAnswer answer = ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
+    if (answer instanceof AgentAnswer.Images(var found) && !found.isEmpty()) {
+      return Optional.empty();
     }
     Sealed sealed = service.value().registryAuth();
     RegistryAuth auth = sealed == null ? null : new RegistryAuth(term.decrypter().open(sealed));
-    if (PullPolicy.of(task).orElse(null) != PullPolicy.NEVER
-        && ask(node, new AgentQuestion.PullImage(image, auth), PULL)
-            .equals(new AgentAnswer.Pulled(true))) {
-      return "";
+    if (PullPolicy.of(task).orElse(null) != PullPolicy.NEVER) {
+      answer = pull(node, new AgentQuestion.PullImage(image, auth), wanted);
     }
-    return "it cannot pull the image "
-        + image.replaceFirst("@.*", "")
-        + (ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER)
+    if (answer instanceof AgentAnswer.Unable(String why)) {
+      return Optional.of(new Lack(why, false));
+    }
+    if (answer.equals(new AgentAnswer.Pulled(true))) {
+      return Optional.empty();
+    }
+    String reason =
+        ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER)
                     instanceof AgentAnswer.RegistrySaid(String error)
                 && !error.isEmpty()
             ? ": " + error
-            : "");
+            : "";
+    return Optional.of(
+        new Lack("it cannot pull the image " + image.replaceFirst("@.*", "") + reason, true));
+  }
+
+  private AgentAnswer pull(NodeId node, AgentQuestion order, BooleanSupplier wanted) {
+    var answer = agents.ask(node, order, PULL).toCompletableFuture();
+    while (!answer.isDone() && wanted.getAsBoolean()) {
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+    return answer
+        .getNow(Optional.of(new AgentAnswer.Unable(CALLED_OFF)))
+        .orElse(new AgentAnswer.Unable(SILENT));
   }
 
   private boolean has(NodeId node, PinnedImage image) {
@@ -98,7 +118,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
         .ask(node, question, limit)
         .toCompletableFuture()
         .join()
-        .orElse(new AgentAnswer.Unable("it does not answer"));
+        .orElse(new AgentAnswer.Unable(SILENT));
   }
 
   /**
@@ -123,10 +143,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
                         delivery.answered(node, there);
                       } else {
                         delivery.silent(
-                            node,
-                            answer instanceof AgentAnswer.Unable(String why)
-                                ? why
-                                : "it does not answer");
+                            node, answer instanceof AgentAnswer.Unable(String why) ? why : SILENT);
                       }
                     });
         case Step.Send(List<Way> ways) ->
@@ -166,7 +183,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
     boolean hasWaited = false;
     while (!progress.begin(start)) {
       if (!wanted.getAsBoolean()) {
-        return new Transfers.Outcome(0, "it was called off", null);
+        return new Transfers.Outcome(0, CALLED_OFF, null);
       }
       hasWaited = true;
       LockSupport.parkNanos(LOOK.toNanos());

@@ -174,9 +174,9 @@ final class MoveWork {
     MoveSpec.Host to = steps.move().present().to();
     return steps.tasks().stream()
         .map(task -> nodes.ensure(to.id(), task.serviceId(), task.spec(), () -> isDue(now())))
-        .filter(why -> !why.isEmpty())
+        .flatMap(Optional::stream)
         .findFirst()
-        .map(why -> failure(steps, to.hostname() + ": " + why, true));
+        .map(lack -> failure(steps, to.hostname() + ": " + lack.why(), lack.lasting()));
   }
 
   private @Nullable MoveStep copy(MoveSteps steps, boolean last) {
