@@ -104,9 +104,9 @@ final class ScriptsTest {
     "3, 1, d b",
     "6, 1, c d",
     "0, 8310, b d",
-    "1, 8610, c"
+    "1, 9900, b d"
   })
-  void theExhaustiveJobsWhoseTurnItIsComeFirstIfThereIsRoom(int turn, int others, String first)
+  void theExhaustiveJobsWhoseTurnItIsComeFirst(int turn, int others, String first)
       throws IOException {
     Files.writeString(
         home.resolve(".ci/step"),
