@@ -122,8 +122,12 @@ final class TakeOverTest {
       assertThat(state(host)).isEqualTo("exited no");
       assertThat(file.resolveSibling("new/pages")).isDirectory();
       assertNotes("shop_db.1", "open close open close open close open");
-      assertThat(daemon.skep("log", "--object", "shop").orThrow())
-          .containsPattern("container shop-db-1 on \\S+ is stopped");
+      for (String object : List.of("shop", "shop-db-1")) {
+        assertThat(daemon.skep("log", "--object", object).orThrow())
+            .containsPattern("root .* started.*(?s:.*)container shop-db-1 on \\S+ is stopped");
+      }
+      assertThat(daemon.skep("log", "--object", "shop-db-1").orThrow())
+          .doesNotContainPattern("container shop-web-1 on \\S+ is stopped");
 
       Files.writeString(file, PROJECT.formatted(2, SERVES, "./new/pages:/pages"));
       host.docker().ok("rm", "shop-db-1", "shop-web-1");

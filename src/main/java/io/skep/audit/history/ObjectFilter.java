@@ -2,7 +2,9 @@ package io.skep.audit.history;
 
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.data.DataEvent;
+import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +71,31 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
       known.put(event.persistenceId(), true); // It may have had another one when last asked.
     }
     return event.id().equals(wanted)
+        || (!isService && stopsOrStarts(event))
         || isKnown(event.persistenceId())
         || DeploymentCause.of(event.recorded().meta().cause())
             .filter(cause -> isKnown(EntityKind.DEPLOYMENT.persistenceId(cause.id().value())))
             .isPresent();
+  }
+
+  /** Whether it is the start or the step of a take-over, or its undo, of the named container. */
+  private boolean stopsOrStarts(LoggedEvent event) {
+    return event.recorded().event() instanceof DeploymentEvent.StepFinished step
+        ? step.object().startsWith(ContainerStep.KIND)
+            && eventHistory
+                .of(event.persistenceId())
+                .findFirst()
+                .filter(first -> changesContainer(first, step.object()::equals))
+                .isPresent()
+        : changesContainer(event, _ -> true);
+  }
+
+  private boolean changesContainer(LoggedEvent first, Predicate<String> isStep) {
+    return first.recorded().event() instanceof DeploymentEvent.DeploymentStarted started
+        && Stream.concat(started.changes().stops().stream(), started.changes().starts().stream())
+            .filter(it -> it.name().equals(wanted) || isId(it.id()))
+            .map(ContainerStep::words)
+            .anyMatch(isStep);
   }
 
   /** Whether this object has the name. */
