@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,25 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
     PrimitiveIterator.OfInt others = wanted.others().iterator();
     return new ListenPorts(
         host, free(host, wanted.raft(), others), free(host, wanted.gossip(), others));
+  }
+
+  /** Returns the state of a new manager with a Raft port that is free now. */
+  public static SwarmState withFreeRaftPort(SwarmState state) throws IOException {
+    IntStream others =
+        new NodePorts(state.listenPort()).others().filter(port -> port != state.gossipPort());
+    return state.withRaftPort(free(state.bindHost(), state.raftPort(), others.iterator()));
+  }
+
+  /** Fails if another program has the control port, on which only managers listen. */
+  public static void requireControlPort(SwarmState state) throws IOException {
+    try {
+      free(state.bindHost(), state.listenPort(), IntStream.empty().iterator());
+    } catch (IOException e) {
+      throw new IOException(
+          "This node stays a worker, as another program has its port %d. \"ss -ltnp\" shows it; end it, or demote the node."
+              .formatted(state.listenPort()),
+          e);
+    }
   }
 
   /**
@@ -59,7 +79,7 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
         return port;
       } catch (IOException taken) {
         if (!others.hasNext()) {
-          throw taken;
+          throw new IOException("cannot listen on " + host + ": " + taken.getMessage(), taken);
         }
       }
     }

@@ -173,6 +173,21 @@ public record SwarmState(
         dataPathAddress);
   }
 
+  SwarmState withRaftPort(int port) {
+    return new SwarmState(
+        clusterId,
+        nodeId,
+        role,
+        member,
+        advertiseAddress,
+        listenAddress,
+        advertisePort,
+        port,
+        gossipPort,
+        managers,
+        dataPathAddress);
+  }
+
   /** The address of the Raft server, with the port. */
   public String raft() {
     return new AdvertiseAddress.HostPort(advertiseAddress, raftPort).toString();

@@ -104,4 +104,9 @@ record NodeHealth(
   public List<Frame.Clock> clocks() {
     return links.clocks();
   }
+
+  @Override
+  public Optional<String> promotionTrouble() {
+    return node.roles().portTaken();
+  }
 }

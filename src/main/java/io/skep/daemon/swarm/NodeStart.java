@@ -8,7 +8,9 @@ import io.skep.model.Meta;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.JournalPlace;
+import io.skep.node.ListenPorts;
 import io.skep.node.NodeKeys;
+import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.raft.GroupConfig;
 import java.io.IOException;
@@ -30,7 +32,8 @@ final class NodeStart {
    * Starts a node from its stored state. On managers, waits a limited time until there is a leader
    * and the view is up to date.
    */
-  static SwarmNode restore(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon) {
+  static SwarmNode restore(SwarmState stored, NodeKeys nodeKeys, NodeDependencies daemon) {
+    SwarmState state = stored.isManager() && !stored.member() ? joining(stored, daemon) : stored;
     SwarmNode swarmNode =
         new SwarmNode(
             state,
@@ -43,6 +46,19 @@ final class NodeStart {
       swarmNode.manager().ifPresent(manager -> manager.awaitLeader(limit));
     }
     return swarmNode;
+  }
+
+  /** Nothing has held a worker's Raft port, and the group learns it only when the node joins. */
+  private static SwarmState joining(SwarmState stored, NodeDependencies daemon) {
+    try {
+      SwarmState state = ListenPorts.withFreeRaftPort(stored);
+      if (!state.equals(stored)) {
+        state.write(daemon.folder());
+      }
+      return state;
+    } catch (IOException e) {
+      throw new StartupException("cannot choose a port for Raft: " + e.getMessage(), e);
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import io.skep.daemon.manager.JournalOpening;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.ListenPorts;
 import io.skep.node.SwarmState;
 import io.skep.node.SwarmStateFile;
 import io.skep.transport.ControlException;
@@ -29,6 +30,7 @@ final class RoleChange implements AutoCloseable {
   private final RaftGroupJoin group;
   private volatile boolean mustRejoin;
   private volatile @Nullable ControlException refusal;
+  private volatile @Nullable String portTaken;
   private final List<Thread> threads = new ArrayList<>();
   private boolean closed;
 
@@ -100,6 +102,9 @@ final class RoleChange implements AutoCloseable {
   SwarmState prepare(ActorSystem<?> system) throws InterruptedException, IOException {
     NodeRole role = context.credentials().identity().role();
     if (role == NodeRole.MANAGER) {
+      if (!stateFile.now().isManager()) {
+        requireControlPort();
+      }
       RaftGroupJoin.fetchKeys(
           system,
           context.settings(),
@@ -108,6 +113,17 @@ final class RoleChange implements AutoCloseable {
           stateFile.now().managers());
     }
     return stateFile.now().as(role, false).knowing(stateFile.now().managersWith(seenManagers()));
+  }
+
+  /** The worker goes on running its tasks until the port is free. */
+  private void requireControlPort() throws IOException {
+    try {
+      ListenPorts.requireControlPort(stateFile.now());
+      portTaken = null;
+    } catch (IOException e) {
+      portTaken = e.getMessage();
+      throw e;
+    }
   }
 
   /** The managers in this manager's view, which may be outdated or empty. */
@@ -126,6 +142,11 @@ final class RoleChange implements AutoCloseable {
     return Optional.ofNullable(refusal)
         .filter(last -> last.status() == ManagerPromotion.NOT_REACHED)
         .map(Throwable::getMessage);
+  }
+
+  /** Why this promoted node stays a worker; empty if its control port is free. */
+  Optional<String> portTaken() {
+    return Optional.ofNullable(portTaken).filter(_ -> needsRestart());
   }
 
   /** The last refusal to add this new manager to the Raft group. */

@@ -72,6 +72,7 @@ public final class ComponentHealth {
       case OVERLAY_BLOCKED -> Optional.empty();
       case ENGINE_UNAVAILABLE,
           BACKUP_OVERDUE,
+          PROMOTION_BLOCKED,
           ADDRESS_CHANGED,
           DUPLICATE_IDENTITY,
           LEADER_BEHIND,

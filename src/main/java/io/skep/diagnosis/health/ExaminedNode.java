@@ -57,4 +57,7 @@ public interface ExaminedNode {
 
   /** The present state of its manager; empty on a worker. */
   Optional<ExaminedManager> asManager();
+
+  /** Why this promoted node stays a worker; empty if nothing hinders it. */
+  Optional<String> promotionTrouble();
 }

@@ -29,6 +29,7 @@ public final class HostConditions {
                 clock(node),
                 drivers(node.driverTroubles()),
                 node.networkTrouble().map(HostConditions::networksUnsupported),
+                node.promotionTrouble().map(NodeCondition.Type.PROMOTION_BLOCKED::because),
                 node.backups().overdue(now))
             .flatMap(Optional::stream);
     return Stream.concat(ofHost, node.packetLoss().stream()).toList();

@@ -19,6 +19,7 @@ public final class HostRemedies {
           "docker system df",
           "du --inodes -x",
           "dmesg",
+          "ss -ltnp",
           "journalctl -u skep-backup",
           "docker swarm unlock",
           "skep move --manager ADDRESS");

@@ -62,6 +62,8 @@ public record NodeCondition(
     LARGE_PACKETS_LOST("LargePacketsLost", "large packets lost", Blocks.NOTHING),
     /** The host lacks what overlay networks need; its tasks run without them. */
     NETWORK_UNSUPPORTED("NetworkUnsupported", "networks unsupported", Blocks.NOTHING),
+    /** The node was promoted, but another program has its control port. */
+    PROMOTION_BLOCKED("PromotionBlocked", "promotion blocked", Blocks.NOTHING),
     /** Backups are set up on the node, but none has succeeded in time. */
     BACKUP_OVERDUE("BackupOverdue", "backup overdue", Blocks.NOTHING);
 
