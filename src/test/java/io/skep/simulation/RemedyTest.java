@@ -363,4 +363,12 @@ final class RemedyTest {
     swarm.log().log().forEach(event -> log.write(event.persistenceId(), event.recorded()));
     return log;
   }
+
+  @ParameterizedTest
+  @CsvSource({"crash:1, crash:2", "missing:1, missing:1", "broken:1, sick:1"})
+  void aRevisionThatFailsAsWellIsNotOffered(String first, String second) {
+    deploy(web(first).build());
+    deploy(web(second).reserving(1, 1 << 23).build());
+    assertThat(why("web").next()).isNotEmpty().noneMatch(command -> command.contains("rollback"));
+  }
 }

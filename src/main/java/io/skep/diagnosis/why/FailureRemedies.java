@@ -9,20 +9,23 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What helps against the error of a task.
  *
  * @param fixes none if the error does not tell
- * @param rollbackHelps false if earlier revisions would fail in the same way
+ * @param avoids whether a task with another spec would not fail in the same way
  */
-record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
+record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
   private static final String NO_PATH = "bind source path does not exist: ";
 
   static FailureRemedies of(SwarmView view, Task task, Service service) {
@@ -36,16 +39,27 @@ record FailureRemedies(List<String> fixes, boolean rollbackHelps) {
               "skep deploy --build "
                   + ShellWords.quoted(stack)
                   + "  # with its files and options; builds the image again"),
-          false);
+          _ -> false);
     }
     return LostPayloads.advice(error, task.spec(), service.name(), service.spec().taskTemplate())
-        .map(fixes -> new FailureRemedies(fixes, false))
+        .map(fixes -> new FailureRemedies(fixes, _ -> false))
         .orElseGet(
             () ->
                 new FailureRemedies(
                     fixes(view, task, error),
-                    PullFailure.of(error).orElse(null) != PullFailure.LOGIN_REFUSED
-                        && (ending == null || !ending.cameFromOutside())));
+                    other ->
+                        (ending == null || !ending.cameFromOutside())
+                            && avoids(other, task, error)));
+  }
+
+  private static boolean avoids(TaskSpec other, Task task, String error) {
+    PullFailure pull = PullFailure.of(error).orElse(null);
+    if (pull != null || error.startsWith("No such image")) {
+      return pull != PullFailure.LOGIN_REFUSED && !other.image().equals(task.spec().image());
+    }
+    return Stream.ofNullable(other.containerSpec())
+        .flatMap(container -> Stream.ofNullable(container.mounts()).flatMap(List::stream))
+        .noneMatch(mount -> error.endsWith(NO_PATH + mount.source()));
   }
 
   private static List<String> fixes(SwarmView view, Task task, String error) {

@@ -3,6 +3,7 @@ package io.skep.diagnosis.why;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.LastRolledOut;
 import io.skep.audit.history.RepeatedSpecs;
+import io.skep.audit.history.Revision;
 import io.skep.audit.undo.References;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.DataFault;
@@ -27,10 +28,12 @@ import io.skep.state.CanaryProgress;
 import io.skep.state.LocalData;
 import io.skep.state.Slot;
 import io.skep.state.SlotHistory;
+import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -281,8 +284,9 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   private List<String> afterFailure(Task task, boolean mayRollBack) {
     FailureRemedies remedies = FailureRemedies.of(inquiry.view(), task, service());
     List<String> next = new ArrayList<>(remedies.fixes());
-    if (mayRollBack && remedies.rollbackHelps() && hasPresentSpec(task)) {
-      rollback().ifPresent(command -> next.add(service().hasSettled() ? 0 : next.size(), command));
+    if (mayRollBack && hasPresentSpec(task)) {
+      rollback(remedies.avoids())
+          .ifPresent(command -> next.add(service().hasSettled() ? 0 : next.size(), command));
     }
     if (remedies.fixes().isEmpty()) {
       next.addFirst(FailureRemedies.look(inquiry.view(), task));
@@ -291,11 +295,40 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   }
 
   private List<String> withRollback(List<String> others, boolean helps) {
-    return helps ? Stream.concat(others.stream(), rollback().stream()).toList() : others;
+    return helps ? Stream.concat(others.stream(), rollback(_ -> true).stream()).toList() : others;
   }
 
-  /** A job would run its old version again, which an old migration must not. */
-  private Optional<String> rollback() {
+  /** Whether a node that is ready and active meets the constraints of a spec. */
+  private boolean hasNode(TaskSpec spec) {
+    return ConstraintMatches.of(inquiry.view(), spec).fitting() > 0;
+  }
+
+  /** Whether a revision that no rollout has tried was failing when it was replaced. */
+  private boolean wasFailing(Revision revision) {
+    return inquiry
+        .revisions(id)
+        .flatMap(all -> all.get(revision.number() + 1))
+        .filter(next -> revision.outcome() == null && next.index() > inquiry.history().archived())
+        .filter(
+            next -> {
+              SwarmView then = inquiry.past().apply(next.index());
+              if (then.service(id).isEmpty()) {
+                return false;
+              }
+              HealthVerdict verdict = ServiceHealth.ofTasks(then, id, next.meta().time()).verdict();
+              return verdict.state() == HealthVerdict.State.FAILING
+                  && Stream.ofNullable(verdict.task())
+                      .flatMap(task -> then.task(task).stream())
+                      .anyMatch(task -> task.value().outcome().isError());
+            })
+        .isPresent();
+  }
+
+  /**
+   * Returns a rollback to a revision that can run and avoids the fault. A job gets none, as it
+   * would run its old version again, which an old migration must not.
+   */
+  private Optional<String> rollback(Predicate<TaskSpec> avoids) {
     ServiceSpec spec = service().spec();
     if (spec.runsToCompletion() && !Schedule.isAsked(spec)) {
       return Optional.empty();
@@ -320,7 +353,10 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                     .filter(
                         good ->
                             inquiry.reads(good.spec())
-                                && References.allExist(inquiry.view(), good.spec()))
+                                && References.allExist(inquiry.view(), good.spec())
+                                && !wasFailing(good)
+                                && Stream.ofNullable(good.spec().taskTemplate())
+                                    .allMatch(avoids.and(this::hasNode)))
                     .map(
                         good ->
                             "skep rollback " + service().name() + " --revision " + good.number()));
