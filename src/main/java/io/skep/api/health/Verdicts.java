@@ -10,6 +10,7 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.model.Immutable;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.display.PlainText;
 import io.skep.state.SwarmView;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Verdicts as clients get them. */
 public final class Verdicts {
@@ -54,16 +56,13 @@ public final class Verdicts {
 
   /** Returns the nodes that are failing or degraded and that these rights show, by name. */
   static List<Map.Entry<String, HealthVerdict>> troubledNodes(SwarmView view, Rights rights) {
+    Function<NodeId, String> names = new DisplayNames(view).nodes();
     return !rights.allow(new Action(Verb.READ, Kind.NODE))
         ? List.of()
         : view.nodes().entrySet().stream()
             .map(each -> Map.entry(each.getKey(), HealthVerdict.ofNode(each.getValue().value(), 0)))
             .filter(each -> each.getValue().isTroubled())
-            .map(
-                each ->
-                    Map.entry(
-                        PlainText.line(new DisplayNames(view).node(each.getKey())),
-                        each.getValue()))
+            .map(each -> Map.entry(PlainText.line(names.apply(each.getKey())), each.getValue()))
             .sorted(Map.Entry.comparingByKey())
             .toList();
   }

@@ -13,6 +13,10 @@ import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +33,26 @@ public record DisplayNames(SwarmView view) {
 
   /** Returns the node's hostname, followed by the start of its id if another node has the same. */
   public String node(NodeId id) {
+    return node(id, name -> hostnames().filter(name::equals).count());
+  }
+
+  private String node(NodeId id, ToLongFunction<String> nodesNamed) {
     String name = hostname(view.node(id).map(Versioned::value).orElse(null));
     if (name.isEmpty()) {
       return brief(id.value());
     }
-    long same =
-        view.nodes().values().stream().filter(each -> hostname(each.value()).equals(name)).count();
-    return same > 1 ? name + " (" + brief(id.value()) + ")" : name;
+    return nodesNamed.applyAsLong(name) > 1 ? name + " (" + brief(id.value()) + ")" : name;
+  }
+
+  /** As {@link #node(NodeId)}, for many nodes: it reads all hostnames only once. */
+  public Function<NodeId, String> nodes() {
+    Map<String, Long> counts =
+        hostnames().collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+    return id -> node(id, name -> counts.getOrDefault(name, 0L));
+  }
+
+  private Stream<String> hostnames() {
+    return view.nodes().values().stream().map(each -> hostname(each.value()));
   }
 
   /** Returns the hostname of a node; empty if it is not known. */

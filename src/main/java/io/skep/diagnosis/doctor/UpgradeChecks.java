@@ -54,7 +54,7 @@ final class UpgradeChecks {
                 id ->
                     DrainDeadline.of(view.node(id).orElseThrow().value().spec(), Instant.EPOCH)
                         .isEmpty())
-            .map(new DisplayNames(view)::node);
+            .map(new DisplayNames(view).nodes());
     return Stream.of(
             change(
                 names(view, service -> Schedule.isAsked(service.spec())),
