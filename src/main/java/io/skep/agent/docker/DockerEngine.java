@@ -369,8 +369,6 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       } catch (EngineException e) {
         api.requireListening();
         if (last) {
-          // systemd keeps the socket of an engine open that has ended, so only an answer counts.
-          var _ = api.get("/version", QueryString.NONE);
           throw EngineException.refused(e.words());
         }
       }

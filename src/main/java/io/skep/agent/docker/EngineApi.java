@@ -18,6 +18,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -38,6 +41,7 @@ final class EngineApi implements Closeable {
   static final ObjectMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final int CONNECTIONS = 4096;
   private static final Pattern REGISTRY_STATUS =
@@ -248,9 +252,14 @@ final class EngineApi implements Closeable {
     return SocketChannel.open(address);
   }
 
+  /** Only an answer on a new connection counts, as systemd keeps the socket itself open. */
   private boolean isListening() {
-    try (SocketChannel fresh = connect()) {
-      return fresh.isConnected();
+    try (SocketChannel fresh = connect();
+        Selector answers = Selector.open()) {
+      fresh.write(StandardCharsets.US_ASCII.encode("GET /_ping HTTP/1.0\r\n\r\n"));
+      fresh.configureBlocking(false).register(answers, SelectionKey.OP_READ);
+      return answers.select(PING_TIMEOUT.toMillis()) > 0
+          && fresh.read(ByteBuffer.allocate(1024)) > 0;
     } catch (IOException e) {
       return false;
     }

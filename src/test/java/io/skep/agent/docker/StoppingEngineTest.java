@@ -45,6 +45,9 @@ final class StoppingEngineTest {
       assertThatThrownBy(() -> engine.ending("c"))
           .hasFieldOrPropertyWithValue(
               "kind", ends ? EngineException.Kind.UNAVAILABLE : EngineException.Kind.REFUSED);
+      if (ends) {
+        assertThatThrownBy(() -> engine.start("c")).hasMessageContaining("the engine is stopping");
+      }
     } finally {
       server.stop(0);
     }
