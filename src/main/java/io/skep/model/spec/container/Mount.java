@@ -1,5 +1,6 @@
 package io.skep.model.spec.container;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import io.skep.model.spec.fault.SpecFaults;
@@ -60,6 +61,7 @@ public record Mount(
   }
 
   /** Whether its source is an image. */
+  @JsonIgnore
   public boolean isImage() {
     return "image".equals(type);
   }
