@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.display.PlainText;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -13,7 +14,6 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.stack.StackReading;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
-import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -86,7 +86,12 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
     LongSupplier before =
         () ->
             deployed.services().values().stream()
-                .mapToLong(it -> Endpoints.ports(it).size())
+                .mapToLong(
+                    it ->
+                        Optional.ofNullable(it.endpointSpec())
+                            .map(EndpointSpec::ports)
+                            .map(List::size)
+                            .orElse(0))
                 .max()
                 .orElse(0);
     body.at("/compose/services")

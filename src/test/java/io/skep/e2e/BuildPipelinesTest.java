@@ -103,7 +103,8 @@ final class BuildPipelinesTest {
               + (isCurrent ? BUILDX : "")
               + CONTEXTS);
 
-      ok("RELEASE=tls skep -c tls deploy --build shop");
+      ok("RELEASE=tls LC_ALL=C skep -c tls deploy -m \"$(printf 'gr\\303\\274n')\" --build shop");
+      assertThat(ok("LC_ALL=C.UTF-8 skep api GET /skep/v1/deployments")).contains("grün");
       runs("tls");
       ok("RELEASE=ssh skep -c ssh deploy --build shop");
       runs("ssh");
@@ -159,7 +160,7 @@ final class BuildPipelinesTest {
         pinned=$(docker service ls -f name=shop_web --format '{{.Image}}'); id=$(docker inspect -f '{{.Id}}' $pinned)
         try() {
           spec='{"Name":"b'$1'","Labels":{"team":"blog"},"TaskTemplate":{"RestartPolicy":{"Condition":"none"},"ContainerSpec":{"Args":["true"],'$2'}}}'
-          SKEP_TOKEN=$token skep api POST /services/create "$spec" >/dev/null 2>&1 || { echo denied; return; }
+          SKEP_TOKEN=$token skep api POST /services/create -d "$spec" >/dev/null 2>&1 || { echo denied; return; }
           until docker service ps --format '{{.CurrentState}}' b$1 | grep -Eo '^(Rejected|Complete|Failed)'; do sleep 0.3; done
         }
         mounting() { try $1 '"Image":"busybox","Mounts":[{"Type":"image","Target":"/m","Source":"'$2'"}]'; }
@@ -172,7 +173,7 @@ final class BuildPipelinesTest {
                 "denied",
                 "Rejected",
                 "Rejected|Failed",
-                "Rejected",
+                "denied",
                 "Rejected",
                 "denied|Rejected",
                 "Complete"),

@@ -101,6 +101,15 @@ final class RegistryLoginTest {
       Ran stale = late.deploy(service("web", three), "--with-registry-auth");
       assertThat(stale.orThrow() + stale.err()).contains("stored login");
       assertThat(image(daemon, "shop_web")).startsWith(three);
+
+      // A tag that has moved is followed with the stored login; without one, nothing is deployed.
+      String before = spec(daemon);
+      registry.push("web:3");
+      late.deploy(service("web", three), "--with-registry-auth").orThrow();
+      assertThat(spec(daemon)).startsWith(three + "@sha256:").isNotEqualTo(before);
+      registry.changePassword("fourth");
+      Ran refused = late.deploy(service("web", three), "--with-registry-auth");
+      assertThat(refused.exit()).as("%s", refused).isOne();
     }
   }
 

@@ -344,4 +344,10 @@ final class StackNodesTest {
     assertThat(bench.stacks.service("db").spec().taskTemplate().containerSpec().mounts())
         .hasSize(1);
   }
+
+  @Test
+  void servicesThatThePlanKeepsTogetherGetNoAdviceToConstrainThem() {
+    assertThat(bench.plan(db(VOLUME) + service("jobs", VOLUME, "command: [work]")).warnings())
+        .noneMatch(warning -> warning.contains("each node has its own"));
+  }
 }

@@ -78,7 +78,7 @@ public final class ExportLines {
 
   /** Its second line is no number, so it cannot pass for a checkpoint. */
   static String gapsPrefix(Hash root, String group) {
-    return "skep emptied events\n" + root + "\n" + group + "\n";
+    return "skep-emptied-events\n" + root + "\n" + group + "\n";
   }
 
   /** The first line. */

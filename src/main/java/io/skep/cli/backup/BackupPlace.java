@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -74,11 +73,9 @@ final class BackupPlace {
       Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(replacesBackup) : null;
       next.commit();
       if (earlier != null && replacesBackup && kind == Kind.ROUTINE) {
-        earlier =
-            Files.move(
-                earlier,
-                folder.resolve(place.getFileName() + PREVIOUS),
-                StandardCopyOption.ATOMIC_MOVE);
+        Path previous = folder.resolve(place.getFileName() + PREVIOUS);
+        Directories.move(earlier, previous);
+        earlier = previous;
       }
       return new Saved(file, earlier);
     }

@@ -7,6 +7,7 @@ import io.skep.api.access.TeamSwarm.Answer;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,6 +118,13 @@ final class DeploymentRightsTest {
           .as(route)
           .isEqualTo(404);
     }
+    Answer refused =
+        swarm.send(
+            "bob",
+            "POST",
+            "/skep/v1/stacks/mine/deploy?dryRun=true",
+            "{'compose':{'services':{'zz':{'image':'NOT VALID'}}}}");
+    assertThat(refused.body()).doesNotContain("mine_one", "mine_two");
     Answer right = deploy("bob", "mine", body("eA==", "", "").replace("'a'", "'b'"));
     assertThat(right.status()).isEqualTo(403);
     assertThat(deploy("bob", "mine", body("eQ==", "", "").replace("'a'", "'b'")))
@@ -182,5 +190,32 @@ final class DeploymentRightsTest {
         .contains("field: mesage (expected:");
     assertThat(deploy("alice", "late", body.replace("message", "timeout")).body())
         .contains("timeout: spring (expected:");
+  }
+
+  @Test
+  void aFieldThatSkepDoesNotKnowNeedsAnAdmin() {
+    String spec =
+        "{'Name':'%s','Labels':{'team':'a'},'Mode':{'Replicated':{'Replicas':0}},'TaskTemplate':{'ContainerSpec':{'Image':'a:1','Future':%s}}}";
+    Answer refused =
+        swarm.send("alice", "POST", "/services/create", spec.formatted("x1", "'/etc'"));
+    assertThat(refused.status()).isEqualTo(403);
+    assertThat(refused.body()).contains("privileged");
+    swarm.send("alice", "POST", "/services/create", spec.formatted("x2", "null")).ok();
+    swarm.send("adam", "POST", "/services/create", spec.formatted("x3", "'/etc'")).ok();
+  }
+
+  @Test
+  void tooManyPortsAreRefusedBeforeThePlanDescribesThem() {
+    String ports =
+        String.join(",", Collections.nCopies(17_000, "{'target':1,'published':'20000'}"));
+    Answer refused =
+        swarm.send(
+            "adam",
+            "POST",
+            "/skep/v1/stacks/big/deploy?dryRun=true",
+            "{'compose':{'services':{'web':{'image':'a:1','ports':[" + ports + "]}}}}");
+    assertThat(refused.body())
+        .contains("ports: 17000 (expected: at most 16384")
+        .hasSizeLessThan(2000);
   }
 }
