@@ -18,6 +18,7 @@ mkdir -p "$kept/$1"
 cd "$old"
 "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -cp "$TEST_CLASSPATH" io.skep.releases.Recorder \
   "$kept/$1" "$work" "$old/target/skep.jar:$home/target/test-classes"
+(cd "$home" && "$JAVA_HOME/bin/java" -cp "$TEST_CLASSPATH" io.skep.releases.ReleaseScript "$kept/$1/script.txt" "$old")
 if grep -q history-removed "$kept/$1/events.txt"; then
   mkdir "$work/thinned"
   "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -cp "$TEST_CLASSPATH" io.skep.releases.ThinnedHistory \

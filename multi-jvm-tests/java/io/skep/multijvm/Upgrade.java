@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.model.Default;
 import io.skep.testbed.CassandraHost;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -153,6 +154,14 @@ public final class Upgrade {
       roll("upgraded", null, 2);
       OUT.print(swarm.daemon(2).skep("upgrade", "finish").orThrow());
     }
+    assertThat(swarm.daemon(0).skep("upgrade").orThrow()).contains("It keeps the defaults of");
+    swarm.daemon(0).skep("upgrade", "defaults", "--yes").orThrow();
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(swarm.daemon(WORKER).dataFolder().resolve("swarm/defaults"))
+                    .hasContent("" + Default.NEWEST));
     swarm.daemon(2).skep("subscription", "create", "late").orThrow();
     for (SkepDaemon daemon : managers()) {
       assertThat(daemon.docker().lines("config", "ls", "--format", "{{.Name}}"))

@@ -33,6 +33,15 @@ record FormatChoice(FileFormat format, String reason) {
     if (asked.isPresent()) {
       return new FormatChoice(asked.get(), "--read-as says so");
     }
+    if (deployed.services().isEmpty()
+        && !deployed.swarm().readsAsCompose()
+        && !body.path("takeOver").asBoolean()) {
+      boolean needsCompose =
+          declared.map(FileFormat.COMPOSE::equals).orElseGet(() -> FormatSigns.needsCompose(model));
+      return new FormatChoice(
+          needsCompose ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK,
+          "the swarm has the defaults of Skep 0.3.0");
+    }
     boolean unlabelled = !deployed.services().isEmpty() && !deployed.isOfCompose();
     String last = deployed.lastUnlabelled().orElse(null);
     if (declared.isPresent()) {

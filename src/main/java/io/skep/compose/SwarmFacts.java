@@ -8,17 +8,19 @@ import java.util.function.Predicate;
  * What the meaning of a Compose file depends on in a swarm.
  *
  * @param hasOptions whether its format allows container options
+ * @param readsAsCompose whether it has the default {@code COMPOSE_READING}
  * @param hasNetwork whether it has a network with a name
  * @param hosts the host names of its nodes; first the one for services that must stay on one node
  * @param hostOf where a task of each service of the stack runs, by the service's full name
  */
 public record SwarmFacts(
     boolean hasOptions,
+    boolean readsAsCompose,
     Predicate<String> hasNetwork,
     List<String> hosts,
     Map<String, String> hostOf) {
   /** A swarm that has every network, and whose nodes are not known. */
-  public static final SwarmFacts ANY = new SwarmFacts(true, _ -> true, List.of(), Map.of());
+  public static final SwarmFacts ANY = new SwarmFacts(true, true, _ -> true, List.of(), Map.of());
 
   /** Copies the collections. */
   public SwarmFacts {

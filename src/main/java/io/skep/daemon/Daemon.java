@@ -209,7 +209,8 @@ public final class Daemon implements AutoCloseable {
           manager.system().journal().measure(metrics::wrote);
           clients.follow(manager.system().view());
         });
-    MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
+    MountedSockets sockets =
+        new MountedSockets(options.hosts(), engineProxy, clients.identities(), host::defaults);
     routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
     host.answerBy(
         new ForwardedApi(

@@ -289,7 +289,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     int cell = GossipCells.of(live.current(), node);
     String seed = cell == 0 ? all.gossip() : null;
     session.tell(
-        new Send(new Frame.Managers(all.term(), all.leader(), seed, all.managers(), all.ids())));
+        new Send(
+            new Frame.Managers(
+                all.term(), all.leader(), seed, all.managers(), all.ids(), all.defaults())));
     if (cell != 0 && dispatcher != null) {
       session.tell(new Send(cells.told(cell)));
     }

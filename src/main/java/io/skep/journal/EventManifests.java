@@ -104,7 +104,8 @@ final class EventManifests {
               entry(ClusterEvent.JoinPassIssued.class, "join-pass-issued", 1),
               entry(ClusterEvent.JoinPassUsed.class, "join-pass-used", 1),
               entry(ClusterEvent.JoinPassRevoked.class, "join-pass-revoked", 1),
-              entry(ClusterEvent.UpgradeFinished.class, "upgrade-finished", 1));
+              entry(ClusterEvent.UpgradeFinished.class, "upgrade-finished", 1),
+              entry(ClusterEvent.DefaultsAdopted.class, "defaults-adopted", 1));
       case NODE ->
           Stream.of(
               entry(NodeEvent.NodeJoined.class, "node-joined", 1),

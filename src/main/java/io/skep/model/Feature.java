@@ -78,6 +78,7 @@ public enum Feature {
       5,
       "a finding or decision about a local volume",
       "lost volumes are not noticed, and the commands that repair them are refused"),
+  ADOPTED_DEFAULTS(5, "adopting other defaults"),
   BUILD_TAGS(
       5, "finding a build by its own tag", "it goes by its name while a manager is not upgraded"),
   /** An earlier leader would ignore it. */

@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,13 @@ public record Release(String version, int format) {
         .filter(release -> release.format >= format)
         .findFirst()
         .orElse(CURRENT);
+  }
+
+  /** Returns the release with this version, such as {@code 0.4.0} or {@code 0.4}. */
+  public static Optional<Release> named(String version) {
+    return Stream.of(FIRST, SECOND, THIRD, FOURTH, CURRENT)
+        .filter(release -> Set.of(version, version + ".0").contains(release.version))
+        .findFirst();
   }
 
   /** Whether a node with this release knows the feature. */

@@ -52,7 +52,7 @@ final class RollingUpdate {
   }
 
   boolean isStartFirst() {
-    return service.service().startsFirst();
+    return service.view().startsFirst(service.service());
   }
 
   /**

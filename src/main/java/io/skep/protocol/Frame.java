@@ -208,13 +208,15 @@ public sealed interface Frame {
    *     of its own cell; else null
    * @param managers the control addresses of all managers, host:port
    * @param ids their node ids by address, only to be shown; earlier releases send none
+   * @param defaults the format of the release whose defaults the swarm has; 0 if it is not known
    */
   record Managers(
       long term,
       @Nullable String leader,
       @Nullable String gossip,
       List<String> managers,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> ids)
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> ids,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int defaults)
       implements Frame {
     /** Copies the collections. */
     public Managers {
@@ -225,7 +227,7 @@ public sealed interface Frame {
     /** Managers of which only the addresses are known. */
     public Managers(
         long term, @Nullable String leader, @Nullable String gossip, List<String> managers) {
-      this(term, leader, gossip, managers, Map.of());
+      this(term, leader, gossip, managers, Map.of(), 0);
     }
   }
 

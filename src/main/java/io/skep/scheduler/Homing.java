@@ -195,7 +195,7 @@ record Homing(
     // A node that was down may still run the old container, and two must not open one database.
     // The task of a stop-first update is held back by its desired state, and can pull its image.
     boolean isHeldBack =
-        task.isMadeByUpdate() && task.desired() == TaskState.READY && !service.startsFirst();
+        task.isMadeByUpdate() && task.desired() == TaskState.READY && !view.startsFirst(service);
     boolean stopping = earlier.stream().anyMatch(claim -> !claim.active());
     if (pipeline.fits(node) && (isHeldBack || !stopping)) {
       return new Return(node);

@@ -92,7 +92,7 @@ final class PlacementRound {
         || homing
             .view()
             .service(task.serviceId())
-            .filter(it -> it.value().startsFirst())
+            .filter(it -> homing.view().startsFirst(it.value()))
             .isEmpty()) {
       return false;
     }

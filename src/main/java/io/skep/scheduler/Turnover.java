@@ -50,7 +50,7 @@ final class Turnover {
       return view.task(replaced).filter(old -> Claim.isKept(old.value())).isPresent();
     }
     if (task.isMadeByUpdate()) {
-      return !service.startsFirst()
+      return !view.startsFirst(service)
           && !service.hasPaused()
           && slots.beside(view, task).stream()
               .filter(other -> other.value().desired() != TaskState.REMOVE)

@@ -2,6 +2,7 @@ package io.skep.state;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Default;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.data.CopyState;
@@ -181,7 +182,9 @@ public record ExpectedVolumes(LocalData data) {
    */
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
-    if (service == null || DataPolicy.of(service.spec()) instanceof DataPolicy.Freely) {
+    if (service == null
+        || DataPolicy.of(service.spec()) instanceof DataPolicy.Freely
+        || !data.view().has(Default.SPARED_VOLUMES)) {
       return false;
     }
     if (data.isCurrent(record, user)) {
@@ -200,6 +203,9 @@ public record ExpectedVolumes(LocalData data) {
   private ExpectedVolume.Sharing sharing(List<ServiceSpec> users) {
     if (users.stream().anyMatch(DataPolicy::shares)) {
       return ExpectedVolume.Sharing.OPEN;
+    }
+    if (!data.view().has(Default.ONE_WRITER)) {
+      return ExpectedVolume.Sharing.WATCHED;
     }
     return users.stream()
             .anyMatch(spec -> DataPolicy.isChosenNever(spec, data.view().defaultDataPolicy()))

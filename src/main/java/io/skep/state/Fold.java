@@ -9,6 +9,7 @@ import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeDecider;
 import io.skep.entity.node.NodeEvent;
@@ -25,6 +26,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -80,7 +82,8 @@ final class Fold {
     Object event = logged.recorded().event();
     return switch (logged.kind()) {
       case SWARM -> cluster(view, logged.index(), (ClusterEvent) event, meta);
-      case NODE -> numbered(node(view, logged, (NodeEvent) event, meta), logged);
+      case NODE ->
+          lastLeader(numbered(node(view, logged, (NodeEvent) event, meta), logged), logged);
       case SERVICE ->
           Deployments.follow(
               addressed(service(view, logged, (ServiceEvent) event, meta), logged), logged);
@@ -126,6 +129,7 @@ final class Fold {
           case ClusterEvent.JoinPassUsed e -> false;
           case ClusterEvent.JoinPassRevoked e -> false;
           case ClusterEvent.UpgradeFinished e -> false;
+          case ClusterEvent.DefaultsAdopted e -> true;
         };
     return v.withCluster(entry(v.cluster(), after, index, desired));
   }
@@ -146,6 +150,25 @@ final class Fold {
             v.nodes().plus(id, entry(before, after, logged.index(), desired)),
             v.removals(),
             v.removedNodes());
+  }
+
+  /** A leader before 0.5.0 applies its own defaults, whatever the swarm's format is. */
+  private static SwarmView lastLeader(SwarmView v, LoggedEvent logged) {
+    Versioned<Cluster> cluster = v.cluster();
+    Node node = valueOf(v.nodes().get(new NodeId(logged.id())));
+    ManagerStatus status = node == null ? null : node.managerStatus();
+    if (cluster == null
+        || node == null
+        || status == null
+        || !status.leader()
+        || v.allows(Feature.ADOPTED_DEFAULTS)
+        || node.release().supports(Feature.ADOPTED_DEFAULTS)) {
+      return v;
+    }
+    Cluster next = cluster.value().withDefaults(Math.max(v.format(), node.release().format()));
+    return next.defaults() == cluster.value().defaults()
+        ? v
+        : v.withCluster(cluster.shifted(next, 0)).at(logged.index());
   }
 
   /** Gives a new node a number, and takes back that of a removed one. */

@@ -6,6 +6,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.ConfigId;
+import io.skep.model.Default;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Feature;
@@ -379,6 +380,23 @@ public record SwarmView(
 
   /** Returns when the slots of a service may leave their data in this swarm. */
   public DataPolicy dataPolicy(ServiceSpec spec) {
-    return DataPolicy.of(spec, defaultDataPolicy());
+    return has(Default.COMPOSE_WAITS)
+        ? DataPolicy.of(spec, defaultDataPolicy())
+        : DataPolicy.declared(spec).orElse(defaultDataPolicy());
+  }
+
+  /** Returns the format of the release whose defaults the swarm has. */
+  public int defaults() {
+    return cluster == null ? Release.CURRENT.format() : cluster.value().defaults();
+  }
+
+  /** Whether the swarm has this changed default. */
+  public boolean has(Default changed) {
+    return changed.isIn(defaults());
+  }
+
+  /** Whether an update or rollback of the service starts a new task before it stops the old one. */
+  public boolean startsFirst(Service service) {
+    return service.asksToStartFirst() && !(has(Default.ONE_WRITER) && service.hasOneWriter());
   }
 }

@@ -242,7 +242,7 @@ final class ComposeMeaningTest {
     return new DeployedStack(
         stack.services(),
         stack.formats(),
-        new SwarmFacts(true, _ -> false, List.of("a", "b"), hostOf));
+        new SwarmFacts(true, true, _ -> false, List.of("a", "b"), hostOf));
   }
 
   private static JsonNode service(ComposeStack stack, int index) {

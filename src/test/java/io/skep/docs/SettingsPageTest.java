@@ -22,6 +22,7 @@ final class SettingsPageTest {
           new Section("skep.nodes", "Node failures"),
           new Section("skep.autoscale", "Autoscaling"),
           new Section("skep.secret-drivers", "Secret drivers"),
+          new Section("skep.backup", "Backups"),
           new Section("skep.retention", "Retention"),
           new Section("skep.last-output", "Last output"),
           new Section("skep.volumes", "Cluster volumes"),

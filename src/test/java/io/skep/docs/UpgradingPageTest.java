@@ -1,5 +1,6 @@
 package io.skep.docs;
 
+import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.Release;
 import java.io.IOException;
@@ -22,6 +23,24 @@ final class UpgradingPageTest {
                     .collect(Collectors.joining("\n")));
   }
 
+  @Test
+  void theTableHasEveryDefault() throws IOException {
+    new GeneratedPage(Path.of("docs/reference/upgrades.md"))
+        .check(
+            "Default.java",
+            "| Subject | Changed in | Before | Since |\n|---|---|---|---|\n"
+                + Stream.of(Default.values())
+                    .map(
+                        each ->
+                            "| %s | %s | %s | %s |"
+                                .formatted(
+                                    markdown(each.subject()),
+                                    each.since().version(),
+                                    markdown(each.behaviourIn(0)),
+                                    markdown(each.behaviourIn(Release.CURRENT.format()))))
+                    .collect(Collectors.joining("\n")));
+  }
+
   private static String row(Feature feature) {
     return "| [%s](%s) | %d | %s. |"
         .formatted(
@@ -36,7 +55,8 @@ final class UpgradingPageTest {
 
   private static String markdown(String text) {
     String code =
-        text.replaceAll("'?(skep [a-z]+|docker [a-z]+|io\\.skep\\S+|--[a-z-]+)'?", "`$1`");
+        text.replaceAll(
+            "'?(skep [a-z]+|docker volume prune|docker [a-z]+|io\\.skep\\S+|--[a-z-]+)'?", "`$1`");
     return Character.toUpperCase(code.charAt(0)) + code.substring(1);
   }
 
@@ -44,6 +64,7 @@ final class UpgradingPageTest {
     return switch (feature) {
       case VOLUME_RECORDS, DEFAULT_DATA_POLICY -> "../volumes.md";
       case BUILD_TAGS -> "compose-files.md#builds";
+      case ADOPTED_DEFAULTS -> "#defaults";
       case HOST_LOAD -> "../dashboard.md";
       case ARCHIVE -> "../history.md#limit-the-size-of-the-history";
       case SUBSCRIPTIONS -> "../monitoring.md#send-events-to-a-webhook";

@@ -10,6 +10,8 @@ import io.skep.model.EntityKind;
 import io.skep.testdata.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deployments that take an earlier one back. */
 final class StackUndoTest {
@@ -124,5 +126,18 @@ final class StackUndoTest {
           .extracting(StepFinished::object)
           .containsExactly("s_db", "s_job", "s_app");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jobfail:1, ROLLED_BACK",
+    "missing:1, ROLLED_BACK",
+    "job:1, SUCCEEDED",
+    "web:1, SUCCEEDED"
+  })
+  void theFirstRunOfAScheduledJobIsWatchedForAWhile(String image, DeploymentState end) {
+    String job =
+        "a: {image: '%s', deploy: {mode: replicated-job, restart_policy: {condition: none}, labels: {io.skep.cron: '@daily'}}}";
+    assertThat(bench.end(bench.start(bench.draft(job.formatted(image)))).state()).isEqualTo(end);
   }
 }

@@ -179,6 +179,7 @@ public final class VolumeGate {
                       .filter(each -> each.writes(volume.name()))
                       .map(each -> resolved(each.container())))
               .filter(each -> !each.container().equals(request.container().container()))
+              .filter(_ -> volume.sharing() != ExpectedVolume.Sharing.WATCHED)
               .filter(each -> conflict(resolved(request.container()), each, volume))
               .findFirst();
       if (other.isPresent()) {

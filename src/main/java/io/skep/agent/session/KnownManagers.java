@@ -40,7 +40,8 @@ final class KnownManagers {
   /** A manager that has not read its log yet names no other managers. Keep the known ones then. */
   private Frame.Managers withOthers(Frame.Managers told) {
     return told.managers().stream().allMatch(self::equals)
-        ? new Frame.Managers(told.term(), told.leader(), told.gossip(), last.managers(), last.ids())
+        ? new Frame.Managers(
+            told.term(), told.leader(), told.gossip(), last.managers(), last.ids(), told.defaults())
         : told;
   }
 

@@ -4,6 +4,9 @@ import static java.util.Comparator.comparing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Verb;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ObjectLookup;
@@ -13,6 +16,7 @@ import io.skep.api.service.ServiceNetworks;
 import io.skep.api.service.ServiceWrite;
 import io.skep.audit.history.Revision;
 import io.skep.entity.service.Service;
+import io.skep.model.Default;
 import io.skep.model.spec.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +34,9 @@ final class ServiceRequests {
     ServiceSpec sent = ServiceWrite.sentSpec(request);
     ServiceWrite write = ServiceWrite.ofCreate(request, it.swarm(), it.view(), sent, "");
     String name = Objects.requireNonNullElse(write.asked().name(), "");
-    RequestActions wanted = of(it, write, it.onNew(name, write.asked().labels()));
+    RequestActions wanted =
+        of(it, write, it.onNew(name, write.asked().labels()))
+            .needing(forUnknownFields(it, request, write));
     pinNetworks(it, sent);
     return wanted;
   }
@@ -41,7 +47,9 @@ final class ServiceRequests {
     ServiceSpec sent = ServiceWrite.sentSpec(request);
     var found = ObjectLookup.service(it.view(), service.id());
     ServiceWrite write = ServiceWrite.ofUpdate(request, it.swarm(), it.view(), found, sent);
-    RequestActions wanted = of(it, write, it.onUpdated(service, write.asked().labels()));
+    RequestActions wanted =
+        of(it, write, it.onUpdated(service, write.asked().labels()))
+            .needing(forUnknownFields(it, request, write));
     if (ServiceWrite.isRollback(request)) {
       return asRollback(wanted);
     }
@@ -82,6 +90,13 @@ final class ServiceRequests {
         .needing(write.needs(references), references.names(it))
         .changing(changes.isEmpty() ? List.of(same) : changes)
         .identifiedBy(identity(write.asked(), old));
+  }
+
+  private static List<Action> forUnknownFields(
+      RequestContext it, ApiRequest request, ServiceWrite write) {
+    return it.view().has(Default.UNKNOWN_FIELDS) && DockerMapper.hasUnknownField(request.json())
+        ? List.of(new Action(Verb.PRIVILEGED, Kind.SERVICE, write.asked().labels()))
+        : List.of();
   }
 
   /** Changed variables count in the order of their names, as {@code --env-add} shuffles them. */

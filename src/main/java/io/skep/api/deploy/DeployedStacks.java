@@ -4,6 +4,7 @@ import io.skep.compose.DeployedStack;
 import io.skep.compose.SwarmFacts;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.Node;
+import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.spec.ServiceSpec;
@@ -51,6 +52,7 @@ final class DeployedStacks {
             .toList(),
         new SwarmFacts(
             view.allows(Feature.CONTAINER_OPTIONS),
+            view.has(Default.COMPOSE_READING),
             name -> Endpoints.idOf(name, view.shared()) != null,
             hosts(view, origin),
             hostsOf(view, services.keySet())));

@@ -2,6 +2,7 @@ package io.skep.api.gate;
 
 import io.skep.api.http.ApiException;
 import io.skep.ca.UnlockKey;
+import io.skep.model.Default;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import java.util.Optional;
@@ -32,6 +33,11 @@ public interface SwarmLifecycle {
   /** Connects containers to the swarm's networks; empty outside a swarm. */
   default Optional<ContainerAttachments> attachments() {
     return Optional.empty();
+  }
+
+  /** The format of the release whose defaults this node's swarm has; the newest outside of one. */
+  default int defaults() {
+    return Default.NEWEST;
   }
 
   /** The status of this node, and the managers that it knows. */

@@ -67,6 +67,11 @@ public final class DockerMapper {
     return convert(fitting, ServiceSpec.class);
   }
 
+  /** Whether a service spec sets a field that Skep does not know, and so cannot judge. */
+  public static boolean hasUnknownField(JsonNode spec) {
+    return GoShape.hasUnknownField(spec, ServiceSpec.class);
+  }
+
   /** Encodes a value as compact JSON, without a newline. */
   public static byte[] bytes(Object value) {
     try {

@@ -50,6 +50,33 @@ final class GoShape {
     return object(node, type, ROOT);
   }
 
+  /** Whether a tree has a value, other than a zero one, in a field that the record lacks. */
+  static boolean hasUnknownField(JsonNode node, Type type) {
+    if (type instanceof ParameterizedType generic) {
+      return generic.getRawType() == List.class
+          && node.valueStream()
+              .anyMatch(item -> hasUnknownField(item, generic.getActualTypeArguments()[0]));
+    }
+    if (!(type instanceof Class<?> record && record.isRecord())) {
+      return false;
+    }
+    Map<String, Field> fields = FIELDS.computeIfAbsent(record, GoShape::fields);
+    return node.propertyStream()
+        .anyMatch(
+            entry -> {
+              Field field = fields.get(entry.getKey().toLowerCase(Locale.ROOT));
+              return field == null
+                  ? !isZero(entry.getValue())
+                  : hasUnknownField(entry.getValue(), field.component().getGenericType());
+            });
+  }
+
+  private static boolean isZero(JsonNode value) {
+    return value.isContainerNode()
+        ? value.valueStream().allMatch(GoShape::isZero)
+        : value.isNull() || value.asText().matches("|0|false");
+  }
+
   private static ObjectNode object(JsonNode node, Class<?> type, Place place) {
     if (!node.isObject()) {
       throw wrong(node, GoNames.of(type), place);

@@ -70,6 +70,11 @@ public final class SwarmInfoSection implements SwarmInfo {
   }
 
   @Override
+  public int defaults() {
+    return lifecycle.defaults();
+  }
+
+  @Override
   public CompletionStage<?> settled() {
     return lifecycle.settled();
   }

@@ -12,8 +12,10 @@ import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.command.admission.FormatRules;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.Release;
+import io.skep.model.display.PlainText;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.UpgradeStatus;
@@ -40,12 +42,27 @@ public final class UpgradeRoutes {
    * @param oldestVersion the oldest release that can read the swarm's events
    * @param closedBy the event that the release of the swarm's format cannot read, if there is one
    * @param suspended what does not happen until the upgrade is finished
+   * @param defaults the release whose defaults the swarm has
+   * @param newerDefaults what would differ with those of this release
    */
   private record Status(
       @JsonUnwrapped UpgradeStatus upgrade,
       String oldestVersion,
       @JsonInclude(JsonInclude.Include.NON_NULL) WayBack.@Nullable Obstacle closedBy,
-      List<String> suspended) {}
+      List<String> suspended,
+      String defaults,
+      List<Change> newerDefaults) {}
+
+  /** How a default changes. */
+  private record Change(String subject, String now, String then) {
+    static List<Change> between(int now, int then) {
+      return Default.between(now, then).stream()
+          .map(each -> new Change(each.subject(), each.behaviourIn(now), each.behaviourIn(then)))
+          .toList();
+    }
+  }
+
+  private record Adoption(String from, String to, List<Change> changes) {}
 
   public UpgradeRoutes(Gate gate) {
     this.gate = gate;
@@ -54,7 +71,12 @@ public final class UpgradeRoutes {
   public void addTo(Router.Builder routes) {
     routes
         .get("/skep/v1/upgrade", gate.viewing(this::status))
-        .post("/skep/v1/upgrade/finish", gate.viewing(this::finish));
+        .post("/skep/v1/upgrade/finish", gate.viewing(this::finish))
+        .post(
+            "/skep/v1/upgrade/defaults",
+            request ->
+                (request.isDryRun() ? gate.viewing(this::adopt) : gate.leading(this::adopt))
+                    .handle(request));
   }
 
   private CompletionStage<ApiResponse> status(ApiRequest request) {
@@ -73,7 +95,43 @@ public final class UpgradeRoutes {
         UpgradeStatus.of(view),
         way.oldest(view.format()).version(),
         way.closedBy().orElse(null),
-        FormatRules.suspended(view));
+        FormatRules.suspended(view),
+        Release.oldestWith(view.defaults()).version(),
+        Change.between(view.defaults(), Release.CURRENT.format()));
+  }
+
+  private CompletionStage<ApiResponse> adopt(ApiRequest request) {
+    String named = request.query().text("release");
+    Release wanted =
+        named.isEmpty()
+            ? Release.CURRENT
+            : Release.named(named)
+                .orElseThrow(
+                    () ->
+                        new ApiException(
+                            400,
+                            "release: %s (expected: one from %s to %s)"
+                                .formatted(
+                                    PlainText.quoted(named),
+                                    Release.FIRST.version(),
+                                    Release.CURRENT.version())));
+    ActiveSwarm swarm = gate.manager();
+    int now = swarm.view().current().defaults();
+    ApiResponse answer =
+        ApiResponse.json(
+            200,
+            new Adoption(
+                Release.oldestWith(now).version(),
+                wanted.version(),
+                Change.between(now, wanted.format())));
+    return request.isDryRun() || now == wanted.format()
+        ? CompletableFuture.completedStage(answer)
+        : swarm
+            .commands()
+            .cluster(
+                new ClusterCommand.AdoptDefaults(wanted.format()), ErrorResponses.meta(request))
+            .thenAccept(ErrorResponses::requireDone)
+            .thenApply(_ -> answer);
   }
 
   private WayBack search(SwarmHistory history, long last, ApiRequest request) {

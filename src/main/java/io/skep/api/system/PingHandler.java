@@ -6,6 +6,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.proxy.EngineFacts;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.model.Default;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -38,7 +39,8 @@ final class PingHandler implements Handler {
         ApiResponse.text(200, request.method().equals("HEAD") ? "" : "OK")
             .with("Cache-Control", "no-cache, no-store, must-revalidate")
             .with("Pragma", "no-cache")
-            .with("Swarm", state());
+            .with("Swarm", state())
+            .with(Default.HEADER, Integer.toString(swarm.defaults()));
     return facts.builderVersion().isEmpty()
         ? answer
         : answer.with("Builder-Version", facts.builderVersion());

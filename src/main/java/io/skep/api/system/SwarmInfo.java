@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiVersion;
+import io.skep.model.Default;
 import java.util.concurrent.CompletionStage;
 
 /** The swarm's state for the system endpoints; no method blocks. */
@@ -17,6 +18,11 @@ public interface SwarmInfo {
 
   /** Whether this node is a manager that serves the swarm's API. */
   boolean controlAvailable();
+
+  /** The format of the release whose defaults this node's swarm has. */
+  default int defaults() {
+    return Default.NEWEST;
+  }
 
   /** The {@code Swarm} object of {@code GET /info}, in the format of this API version. */
   CompletionStage<JsonNode> block(ApiVersion version);

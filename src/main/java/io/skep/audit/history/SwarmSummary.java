@@ -4,6 +4,7 @@ import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterEvent;
+import io.skep.model.Release;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
@@ -37,6 +38,9 @@ final class SwarmSummary {
           new EventSummary(
               by, token(it.id()), "used", "by " + DisplayNames.brief(it.node().value()));
       case ClusterEvent.JoinPassRevoked it -> new EventSummary(by, token(it.id()), "revoked", "");
+      case ClusterEvent.DefaultsAdopted(int format) ->
+          new EventSummary(
+              by, SWARM, "defaults adopted", "of Skep " + Release.oldestWith(format).version());
       default -> new EventSummary(by, SWARM, EventSummary.deed(logged), "");
     };
   }

@@ -10,6 +10,8 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.tunnel.SshTunnel;
+import io.skep.model.Default;
+import io.skep.model.Release;
 import io.skep.model.json.PlainJson;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -179,6 +181,24 @@ public final class ApiClient implements AutoCloseable {
       throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       throw lost(e);
+    }
+  }
+
+  /**
+   * Whether the daemon's swarm has this changed default. A daemon before 0.5.0 does not say, and
+   * has those of its own version.
+   */
+  public boolean has(Default changed) {
+    try (Response answer = open("/_ping")) {
+      String said = String.valueOf(answer.getHeader(Default.HEADER));
+      return changed.isIn(
+          said.matches("\\d{1,4}")
+              ? Integer.parseInt(said)
+              : Release.named(
+                      String.valueOf(answer.getHeader("Server"))
+                          .replaceFirst("^Skep/(\\S+).*", "$1"))
+                  .orElse(Release.CURRENT)
+                  .format());
     }
   }
 

@@ -55,15 +55,18 @@ public final class ComposeOptions {
   /**
    * Reads the files.
    *
-   * @param services lists the stack's services that are deployed; called only if that matters
+   * @param ofSwarm returns the format that the swarm gives the stack, if it is settled without the
+   *     files; called only if that matters
    * @param warn gets single lines without control characters
    * @throws CommandFailed if the files cannot be read, or no tool for that is installed
    */
-  public ComposeFiles read(String stack, Supplier<JsonNode> services, Consumer<String> warn) {
-    return read(stack, services, warn, Shell.current());
+  public ComposeFiles read(
+      String stack, Supplier<Optional<FileFormat>> ofSwarm, Consumer<String> warn) {
+    return read(stack, ofSwarm, warn, Shell.current());
   }
 
-  ComposeFiles read(String stack, Supplier<JsonNode> services, Consumer<String> warn, Shell shell) {
+  ComposeFiles read(
+      String stack, Supplier<Optional<FileFormat>> ofSwarm, Consumer<String> warn, Shell shell) {
     if (!readAs.matches("|compose|stack")) {
       throw new CommandFailed(
           "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
@@ -74,7 +77,7 @@ public final class ComposeOptions {
         sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
         ComposeFiles read =
             new ComposeReader(shell, sources, warnings::add)
-                .read(stack, profiles, () -> format(sources.survey(), services));
+                .read(stack, profiles, () -> format(sources.survey(), ofSwarm));
         ObjectNode body = read.body();
         if (!readAs.isEmpty()) {
           body.put("readAs", readAs);
@@ -95,19 +98,20 @@ public final class ComposeOptions {
   }
 
   /** Returns the format that is settled before the files are read, which chooses the tool. */
-  private Optional<FileFormat> format(Survey survey, Supplier<JsonNode> services) {
-    return FileFormat.named(readAs)
-        .or(() -> FileFormat.named(survey.declaredFormat()))
-        .or(
-            () ->
-                Optional.of(services.get())
-                    .filter(all -> !all.isEmpty())
-                    .map(
-                        all ->
-                            all.valueStream()
-                                    .map(each -> each.at("/Spec/Labels").path(FileFormat.LABEL))
-                                    .anyMatch(word -> word.asText().equals("compose"))
-                                ? FileFormat.COMPOSE
-                                : FileFormat.STACK));
+  private Optional<FileFormat> format(Survey survey, Supplier<Optional<FileFormat>> ofSwarm) {
+    return FileFormat.named(readAs).or(() -> FileFormat.named(survey.declaredFormat())).or(ofSwarm);
+  }
+
+  /**
+   * Returns the format of a stack with these services, as the API lists them; empty if it is new.
+   */
+  public static Optional<FileFormat> formatOf(JsonNode services) {
+    boolean isCompose =
+        services
+            .valueStream()
+            .anyMatch(
+                each -> each.at("/Spec/Labels").path(FileFormat.LABEL).asText().equals("compose"));
+    return Optional.of(isCompose ? FileFormat.COMPOSE : FileFormat.STACK)
+        .filter(_ -> !services.isEmpty());
   }
 }

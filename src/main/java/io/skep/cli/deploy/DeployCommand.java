@@ -9,10 +9,13 @@ import io.skep.cli.compose.ComposeFiles;
 import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.output.RevealOption;
+import io.skep.compose.FileFormat;
+import io.skep.model.Default;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +115,17 @@ public final class DeployCommand implements Callable<Integer> {
         consent);
   }
 
+  private Optional<FileFormat> formatInSwarm() {
+    return ComposeOptions.formatOf(deployedServices())
+        .or(
+            () -> {
+              try (ApiClient client = api.connect()) {
+                return Optional.of(FileFormat.STACK)
+                    .filter(_ -> !takeOver && !client.has(Default.COMPOSE_READING));
+              }
+            });
+  }
+
   private JsonNode deployedServices() {
     String filters = "{\"label\":[\"" + StackSpec.NAMESPACE + "=" + stack + "\"]}";
     try (ApiClient client = api.connect()) {
@@ -147,7 +161,7 @@ public final class DeployCommand implements Callable<Integer> {
       throw new CommandFailed(
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
-    ComposeFiles files = compose.read(stack, this::deployedServices, warn);
+    ComposeFiles files = compose.read(stack, this::formatInSwarm, warn);
     ObjectNode body =
         files
             .body()

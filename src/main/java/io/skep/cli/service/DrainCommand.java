@@ -10,6 +10,7 @@ import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.move.MoveCourse;
 import io.skep.cli.move.MoveOptions;
+import io.skep.model.Default;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataPolicy;
@@ -148,7 +149,9 @@ public final class DrainCommand implements Callable<Integer> {
   /** Prints the plan, and returns whether to carry it out. */
   private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode data) {
     InScript script =
-        data != null || (!detach && endsInOutage(plan)) ? InScript.ASKS_OR_FAILS : InScript.ACTS;
+        data != null || (!detach && endsInOutage(plan) && api.has(Default.DRAIN_CONSENT))
+            ? InScript.ASKS_OR_FAILS
+            : InScript.ACTS;
     DrainText text = text(!options.json || consent.needsPreview(script));
     if (data != null) {
       text.planAfter(plan, data);

@@ -31,6 +31,9 @@ public final class FormatRules {
           .or(() -> OptionRules.againstFormat(view, format))
           .or(() -> PinnedImageRules.againstFormat(view, format));
     }
+    if (command instanceof ClusterCommand.AdoptDefaults && !view.allows(Feature.ADOPTED_DEFAULTS)) {
+      return Optional.of(Feature.ADOPTED_DEFAULTS.refusal());
+    }
     if (command instanceof CreatePayload create
         && create.spec().hasDriver()
         && !view.allows(Feature.SECRET_DRIVERS)) {

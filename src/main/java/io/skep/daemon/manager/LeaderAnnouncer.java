@@ -131,7 +131,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
         named.stream()
             .collect(
                 Collectors.toMap(
-                    ManagerAddress::address, ManagerAddress::node, (first, second) -> first)));
+                    ManagerAddress::address, ManagerAddress::node, (first, second) -> first)),
+        system.leads() ? system.view().current().defaults() : 0);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.skep.daemon.peers;
 import io.skep.agent.session.AgentLink;
 import io.skep.agent.session.LinkListener;
 import io.skep.node.ManagerHints;
+import io.skep.node.StoredDefaults;
 import io.skep.protocol.Frame;
 import io.skep.protocol.ManagerCalls;
 import io.skep.protocol.TaskLogs;
@@ -64,6 +65,7 @@ public final class ManagerConnections {
   private final ActorRef<AgentLink.Message> link;
   private final ActorRef<CertificateRenewer.Message> renewal;
   private final CompletableFuture<SelfRenewalClient.Issuer> issuer = new CompletableFuture<>();
+  private final StoredDefaults defaults;
   private volatile List<String> managers;
   private volatile boolean removed;
   private volatile String failure = "";
@@ -86,6 +88,7 @@ public final class ManagerConnections {
     this.gossip = gossip;
     this.discovery = new ManagerDiscovery(context.settings().discovery());
     this.saveManagers = saveManagers;
+    this.defaults = new StoredDefaults(context.folder());
     this.managers = context.state().managers();
     SecureRandom random = new SecureRandom();
     this.renewal =
@@ -180,6 +183,11 @@ public final class ManagerConnections {
     return heard;
   }
 
+  /** The format of the release whose defaults the swarm has, as last received. */
+  public int defaults() {
+    return defaults.get();
+  }
+
   /** Sets the clocks that the leader reports as wrong. */
   public void clocks(List<Frame.Clock> apart) {
     clocks = apart;
@@ -243,6 +251,9 @@ public final class ManagerConnections {
     public void managers(Frame.Managers said) {
       greeted = true;
       heard = said;
+      if (said.defaults() != 0) {
+        defaults.set(said.defaults());
+      }
       failure = "";
       if (said.gossip() != null) {
         gossip.follow(said.gossip());

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,8 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final PlainContainers plain;
 
   /** Creates it for a daemon whose API will listen on these addresses. */
-  public MountedSockets(List<ListenAddress> hosts, EngineProxy engine, Identities identities) {
+  public MountedSockets(
+      List<ListenAddress> hosts, EngineProxy engine, Identities identities, IntSupplier defaults) {
     this.engine = file(engine.client().address()).orElse(null);
     this.own =
         Stream.concat(
@@ -42,7 +44,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     this.local = new LocalEngine(engine.client(), this::engineRestarted);
     this.remounts = new Remounts(local, this.engine);
     this.passed = new PassedSockets(served, local);
-    this.plain = new PlainContainers(this::host, served, passed);
+    this.plain = new PlainContainers(this::host, served, passed, defaults);
   }
 
   private static Optional<Path> file(ListenAddress address) {

@@ -9,6 +9,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.model.Default;
 import io.skep.model.socket.SocketPaths;
 import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
@@ -18,12 +19,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /** Gives plain containers that mount Docker's socket the swarm's API in their creator's name. */
-record PlainContainers(Supplier<HostSockets> host, ServedSockets served, PassedSockets passed) {
+record PlainContainers(
+    Supplier<HostSockets> host, ServedSockets served, PassedSockets passed, IntSupplier defaults) {
   private static final ByteString ANY_LABEL = ByteString.fromString(SocketSources.WRITTEN);
   private static final String NO_ROLE =
       SocketLabels.ROLE + " limits only services; this container has the rights of its creator";
@@ -38,6 +41,11 @@ record PlainContainers(Supplier<HostSockets> host, ServedSockets served, PassedS
     Predicate<String> isSocket =
         sockets().or(source -> own.stream().anyMatch(path -> isAt(source, path)));
     if (SocketSources.of(container).stream().noneMatch(isSocket)) {
+      return creation.handle(request);
+    }
+    if (!container.path("Labels").has(SocketLabels.SOCKET)
+        && !Default.PLAIN_SOCKETS.isIn(defaults.getAsInt())
+        && !request.principal().isTask()) {
       return creation.handle(request);
     }
     if (wantsEngine(container)) {

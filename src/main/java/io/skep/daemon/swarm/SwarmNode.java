@@ -217,6 +217,10 @@ public final class SwarmNode implements AutoCloseable {
     return attachments;
   }
 
+  int defaults() {
+    return links.defaults();
+  }
+
   ExaminedNode examined() {
     return new NodeHealth(this, daemon, certified, volumes, networks, links);
   }

@@ -3,7 +3,10 @@ package io.skep.diagnosis.doctor;
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.NodeState;
+import io.skep.model.Default;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.SwarmView;
@@ -14,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,20 +39,20 @@ final class SwarmChecks {
     return Stream.concat(
             Stream.of(
                 quorum(view), gossip(view, withoutGossip, now), versions(UpgradeStatus.of(view))),
-            conditions(view).stream())
+            Stream.concat(defaults(view).stream(), conditions(view).stream()))
         .toList();
   }
 
   /** A condition is an error if the node cannot start some tasks, and else a warning. */
   static List<Check> conditions(SwarmView view) {
-    DisplayNames names = new DisplayNames(view);
+    Function<NodeId, String> names = new DisplayNames(view).nodes();
     List<Check> checks = new ArrayList<>();
     new TreeMap<>(view.nodes())
         .forEach(
             (id, node) -> {
               for (NodeCondition each : node.value().conditions()) {
                 String words =
-                    "%s on %s: %s".formatted(each.summary(), names.node(id), each.message());
+                    "%s on %s: %s".formatted(each.summary(), names.apply(id), each.message());
                 checks.add(
                     each.blocks(true)
                         ? Check.error("nodes", words)
@@ -85,14 +90,14 @@ final class SwarmChecks {
   }
 
   static Check gossip(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
-    DisplayNames names = new DisplayNames(view);
+    Function<NodeId, String> names = new DisplayNames(view).nodes();
     List<String> apart =
         view.nodes().entrySet().stream()
             .filter(each -> NodeState.READY.is(each.getValue().value().status().state()))
             .filter(each -> each.getValue().value().updatedAt().plus(GOSSIP_FORMS).isBefore(now))
             .map(Map.Entry::getKey)
             .filter(withoutGossip::contains)
-            .map(names::node)
+            .map(names)
             .toList();
     return apart.isEmpty() || view.nodes().size() == 1
         ? Check.ok("gossip", "")
@@ -100,7 +105,17 @@ final class SwarmChecks {
             "gossip",
             "No gossip with "
                 + String.join(", ", apart)
-                + ", so their failures are noticed late: open 7946/tcp between all nodes.");
+                + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
+  }
+
+  /** An old default that can lose data is worth a warning. */
+  private static Optional<Check> defaults(SwarmView view) {
+    return Optional.of(
+            Check.warning(
+                "defaults",
+                "The swarm keeps the defaults of Skep %s, which protect data less: \"skep upgrade defaults\" shows and adopts newer ones."
+                    .formatted(Release.oldestWith(view.defaults()).version())))
+        .filter(_ -> view.allows(Feature.ADOPTED_DEFAULTS) && !view.has(Default.ONE_WRITER));
   }
 
   static Check versions(UpgradeStatus upgrade) {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param rotation the next root CA; null if no rotation is in progress
  * @param passes join tokens besides the two of the swarm, by id
  * @param format that of the events which may be written, see {@link Release#format}
+ * @param defaults the format of the release whose {@link io.skep.model.Default defaults} apply.
+ *     Only the view knows it for certain, as it also follows from the releases of earlier leaders
  * @param branches those of the log, the oldest first
  * @param revision counts the changes of spec and tokens, from 1
  */
@@ -42,17 +44,20 @@ public record Cluster(
     long subnetSize,
     long dataPathPort,
     int format,
+    int defaults,
     List<Branch> branches,
     long revision,
     Instant createdAt,
     Instant updatedAt) {
-  /** Copies the collections. */
+  /** Copies the collections. Only release 0.4.0 has stored states without defaults. */
   public Cluster {
+    defaults = defaults == 0 ? Release.FOURTH.format() : defaults;
     passes = Immutable.sortedOrEmpty(passes);
     branches = List.copyOf(branches);
   }
 
   static Cluster initialized(SwarmInitialized first, Instant now) {
+    int format = Objects.requireNonNullElse(first.format(), Release.FIRST.format());
     return new Cluster(
         first.id(),
         first.spec(),
@@ -66,7 +71,8 @@ public record Cluster(
         first.addressPools(),
         first.subnetSize(),
         first.dataPathPort(),
-        Objects.requireNonNullElse(first.format(), Release.FIRST.format()),
+        format,
+        format,
         List.of(),
         1,
         now,
@@ -134,6 +140,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         format,
+        defaults,
         branches,
         revision + 1,
         createdAt,
@@ -192,6 +199,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         format,
+        defaults,
         branches,
         revision,
         createdAt,
@@ -223,19 +231,30 @@ public record Cluster(
   }
 
   Cluster upgradedTo(int newFormat) {
-    return unrevised(passes, newFormat, branches);
+    // Until 0.4.0, an upgrade also changed the defaults.
+    return unrevised(
+        passes, newFormat, newFormat <= Release.FOURTH.format() ? newFormat : defaults, branches);
+  }
+
+  /** Returns it with the defaults of the release with this format. */
+  public Cluster withDefaults(int others) {
+    return unrevised(passes, format, others, branches);
   }
 
   Cluster branching(@Nullable Branch next) {
     return unrevised(
-        passes, format, Stream.concat(branches.stream(), Stream.ofNullable(next)).toList());
+        passes,
+        format,
+        defaults,
+        Stream.concat(branches.stream(), Stream.ofNullable(next)).toList());
   }
 
   private Cluster passing(Map<String, JoinPass> all) {
-    return unrevised(all, format, branches);
+    return unrevised(all, format, defaults, branches);
   }
 
-  private Cluster unrevised(Map<String, JoinPass> all, int newFormat, List<Branch> newBranches) {
+  private Cluster unrevised(
+      Map<String, JoinPass> all, int newFormat, int newDefaults, List<Branch> newBranches) {
     return new Cluster(
         id,
         spec,
@@ -250,6 +269,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         newFormat,
+        newDefaults,
         newBranches,
         revision,
         createdAt,

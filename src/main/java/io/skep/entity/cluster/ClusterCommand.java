@@ -51,4 +51,7 @@ public sealed interface ClusterCommand {
 
   /** Raises the format of the swarm's events; it never falls. */
   record FinishUpgrade(int format) implements ClusterCommand {}
+
+  /** Chooses the defaults of the release with this format. */
+  record AdoptDefaults(int format) implements ClusterCommand {}
 }

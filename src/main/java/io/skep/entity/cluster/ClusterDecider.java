@@ -50,6 +50,8 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
       case RevokeJoinPass revoke -> JoinPasses.revoke(state, revoke);
+      case ClusterCommand.AdoptDefaults(int format) ->
+          Decision.accept(new ClusterEvent.DefaultsAdopted(format));
       case FinishUpgrade(int format) ->
           format > state.format()
               ? Decision.accept(new UpgradeFinished(format))
@@ -104,6 +106,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case JoinPassIssued e -> state.with(JoinPasses.issued(e, meta.time()), meta.time());
       case JoinPassUsed e -> state.usedBy(e.id(), e.node());
       case JoinPassRevoked e -> state.without(e.id());
+      case ClusterEvent.DefaultsAdopted e -> state.withDefaults(e.format());
       case UpgradeFinished e -> state.upgradedTo(e.format());
     };
   }

@@ -119,4 +119,7 @@ public sealed interface ClusterEvent {
 
   /** Events of this format may follow, which older releases cannot read. */
   record UpgradeFinished(int format) implements ClusterEvent {}
+
+  /** An operator has chosen the defaults of the release with this format. */
+  record DefaultsAdopted(int format) implements ClusterEvent {}
 }

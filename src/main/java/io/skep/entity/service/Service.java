@@ -142,16 +142,19 @@ public record Service(
         : spec.updateConfig();
   }
 
-  /** Whether the present update or rollback starts a new task before it stops the old one. */
-  public boolean startsFirst() {
+  /** Whether the present update or rollback has the order {@code start-first}. */
+  public boolean asksToStartFirst() {
     UpdateConfig config = rolloutConfig();
+    return config != null && UpdateOrder.START_FIRST.is(config.order());
+  }
+
+  /** Whether its labels rule out two tasks of a slot on its local volumes. */
+  public boolean hasOneWriter() {
     TaskSpec task = spec.taskTemplate();
-    boolean hasOneWriter =
-        task != null
-            && !LocalVolumes.of(task).isEmpty()
-            && DataPolicy.isChosenNever(spec, DataPolicy.DEFAULT)
-            && !DataPolicy.shares(spec);
-    return config != null && UpdateOrder.START_FIRST.is(config.order()) && !hasOneWriter;
+    return task != null
+        && !LocalVolumes.of(task).isEmpty()
+        && DataPolicy.isChosenNever(spec, DataPolicy.DEFAULT)
+        && !DataPolicy.shares(spec);
   }
 
   /** Whether an update or rollback is paused. */

@@ -30,6 +30,8 @@ public record ExpectedVolume(
   public enum Sharing {
     /** Anybody, as a label of a service says. */
     OPEN,
+    /** Anybody, but what {@link #TASKS} would refuse is reported. */
+    WATCHED,
     /** Tasks, unless the volume holds a database. */
     TASKS,
     /** Only the slots of one service or stack, unless the volume holds a database. */

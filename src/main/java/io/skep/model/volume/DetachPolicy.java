@@ -29,8 +29,10 @@ public final class DetachPolicy {
    * Returns how long to wait for the node; empty if only a command ends the wait.
    *
    * @param node its labels; none if it was removed
+   * @param trustsAll whether every driver counts as trusted, as in release 0.3.0
    */
-  public static Optional<Duration> of(VolumeSpec spec, Map<String, String> node) {
+  public static Optional<Duration> of(
+      VolumeSpec spec, Map<String, String> node, boolean trustsAll) {
     String text = spec.labels().get(LABEL);
     if (text != null) {
       return parse(text);
@@ -39,7 +41,7 @@ public final class DetachPolicy {
     boolean trusted =
         Arrays.stream(node.getOrDefault(TRUSTED, "").split(","))
             .anyMatch(name -> CsiInfo.sameDriver(name.strip(), spec.driver()));
-    return harmless || trusted ? Optional.of(DEFAULT) : Optional.empty();
+    return harmless || trusted || trustsAll ? Optional.of(DEFAULT) : Optional.empty();
   }
 
   /** Whether the volume's own label rules out that it is detached without a command. */

@@ -1,5 +1,6 @@
 package io.skep.orchestrator.data;
 
+import io.skep.model.Default;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.data.CopyState;
@@ -117,7 +118,7 @@ public final class DataRisks {
     List<String> volumes = volumes(view, spec);
     if (startsFirst && !volumes.isEmpty() && !DataPolicy.shares(spec) && !spec.runsToCompletion()) {
       warnings.add(
-          DataPolicy.isChosenNever(spec, view.defaultDataPolicy())
+          view.has(Default.ONE_WRITER) && DataPolicy.isChosenNever(spec, view.defaultDataPolicy())
               ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
                   .formatted(spec.name(), volumes.getFirst(), DataPolicy.LABEL)
               : "%s: with start-first, two tasks run the same program on the volume %s; a database would ruin its files, so use stop-first for one"

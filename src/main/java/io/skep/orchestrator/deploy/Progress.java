@@ -6,6 +6,7 @@ import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.DeploymentId;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.Schedule;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.List;
@@ -67,7 +68,13 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
           : new Progress(step, Stage.FAILED, problem);
     }
     if (step.changes() && deployment.finished(step.name(), false).isPresent()) {
-      return new Progress(step, Stage.DONE, "");
+      ServiceStep.Version to = step.to();
+      return new Progress(
+          step,
+          Stage.DONE,
+          to != null && Schedule.isAsked(to.spec())
+              ? "scheduled; 'skep why " + step.name() + "' shows how its runs end"
+              : "");
     }
     return new Progress(
         step, step.changes() && deployment.stopsShort() ? Stage.LEFT : Stage.UNCHANGED, "");

@@ -17,6 +17,7 @@ import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.model.Decision;
+import io.skep.model.Default;
 import io.skep.model.DeploymentId;
 import io.skep.model.Sealed;
 import io.skep.model.limit.Limits;
@@ -226,10 +227,13 @@ public record Rollout(
       return Optional.of(
           step.action() == Action.REMOVE ? plainly(Readiness.State.READY, "removed") : removed());
     }
+    if (!Schedule.isAsked(service.spec()) || isAwaited(step)) {
+      return Optional.of(watch(step).readiness());
+    }
     return Optional.of(
-        Schedule.isAsked(service.spec()) && !isAwaited(step)
-            ? plainly(Readiness.State.READY, "scheduled")
-            : watch(step).readiness());
+        step.changes() && !source.back() && view.has(Default.FIRST_RUNS)
+            ? watch(step).ofFirstRun()
+            : plainly(Readiness.State.READY, "scheduled"));
   }
 
   /** Returns what has gone wrong with a changed service since it was ready. */

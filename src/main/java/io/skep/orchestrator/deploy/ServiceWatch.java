@@ -91,6 +91,24 @@ final class ServiceWatch {
         .orElseGet(() -> service.spec().runsToCompletion() ? ofJob() : ofService());
   }
 
+  /** A scheduled job may run for hours, so its run is watched only for the monitoring time. */
+  Readiness ofFirstRun() {
+    Readiness run = readiness();
+    Instant until =
+        wanted()
+            .filter(task -> task.outcome() == TaskOutcome.NOT_ENDED)
+            .map(this::provenAt)
+            .max(Instant::compareTo)
+            .orElse(Instant.MAX);
+    if (until.equals(Instant.MAX)
+        || (run.state() != State.STARTING && run.state() != State.RETRYING)) {
+      return run;
+    }
+    return now.isBefore(until)
+        ? new Readiness(run.state(), run.detail(), run.cause(), until)
+        : is(State.READY, "its first run goes on");
+  }
+
   /** Returns what counts against it even if it has been ready. */
   Optional<Readiness> relapse() {
     UpdateStatus status = service.updateStatus();

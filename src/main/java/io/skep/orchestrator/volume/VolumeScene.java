@@ -5,6 +5,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
+import io.skep.model.Default;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
@@ -112,7 +113,7 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
             .orElse(attachment.since());
     Map<String, String> labels =
         node(attachment.node()).map(node -> node.spec().labels()).orElse(Map.of());
-    return DetachPolicy.of(volume().spec(), labels)
+    return DetachPolicy.of(volume().spec(), labels, !view.has(Default.VOLUME_FENCING))
         .filter(_ -> volume().detaches() || !volume().mode().needsFencing())
         .map(since::plus);
   }

@@ -46,7 +46,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
    * Names the rules by which views follow from events. It changes only with a release that computes
    * another view from the same events, so that other upgrades need not read the log.
    */
-  static final String FOLD = "fold-2";
+  static final String FOLD = "fold-3";
 
   /** How long a start waits for a database that has not responded yet. */
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);

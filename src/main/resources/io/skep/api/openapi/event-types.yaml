@@ -38,6 +38,7 @@ components:
     JoinPassUsedData: { description: A node has joined with such a token. }
     JoinPassRevokedData: { description: Such a token was revoked. }
     UpgradeFinishedData: { description: The swarm has switched to a newer format of events. }
+    DefaultsAdoptedData: { description: The swarm has the defaults of the release with this format. }
     NodeJoinedData: { description: A node has joined. }
     NodeDescribedData: { description: "A node has reported other resources, labels or versions." }
     NodeStatusChangedData: { description: "A node has become ready, down or unknown." }

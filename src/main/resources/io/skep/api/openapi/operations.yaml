@@ -114,6 +114,24 @@ paths:
         "409":
           description: some nodes are not upgraded
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  /skep/v1/upgrade/defaults:
+    post:
+      operationId: adoptDefaults
+      tags: [Operations]
+      summary: Gives the swarm the defaults of a release, and lists what differs
+      parameters:
+        - { $ref: "#/components/parameters/DryRun" }
+        - name: release
+          in: query
+          description: a version such as 0.4.0; the default is that of the leader
+          schema: { type: string }
+      responses:
+        "200":
+          description: what has changed, or would change
+          content: { application/json: { schema: { $ref: "#/components/schemas/Adoption" } } }
+        "400":
+          description: the release is unknown, or the upgrade is not finished
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   /skep/v1/migration/find-data:
     post:
       operationId: findData
@@ -328,6 +346,25 @@ components:
           type: array
           items: { type: string }
           description: what waits for the end of the upgrade
+        defaults: { type: string, description: the release whose defaults the swarm has }
+        newerDefaults:
+          type: array
+          items: { $ref: "#/components/schemas/ChangedDefault" }
+          description: what would differ with the defaults of this release
+    Adoption:
+      type: object
+      required: [from, to, changes]
+      properties:
+        from: { type: string, description: the release whose defaults the swarm had }
+        to: { type: string }
+        changes: { type: array, items: { $ref: "#/components/schemas/ChangedDefault" } }
+    ChangedDefault:
+      type: object
+      required: [subject, now, then]
+      properties:
+        subject: { type: string }
+        now: { type: string, description: what happens to it before the change }
+        then: { type: string, description: what happens to it afterwards }
     NodeRelease:
       type: object
       required: [node, role, version, format]

@@ -463,6 +463,7 @@ final class AnswersTest {
       api.get(SKEP + path);
     }
     api.post(SKEP + "/upgrade/finish");
+    api.post(SKEP + "/upgrade/defaults?dryRun=true&release=0.3.0");
     api.post(SKEP + "/migration/find-data", "{'sources':['data','/srv']}");
     api.post(SKEP + "/migration/finish");
     String recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();

@@ -69,7 +69,7 @@ final class Workstation {
     return CommandLine.populateCommand(new ComposeOptions(), options)
         .read(
             stack,
-            () -> deployed,
+            () -> ComposeOptions.formatOf(deployed),
             warnings::add,
             new Shell(home, variables, new ByteArrayInputStream(input)));
   }

@@ -5,6 +5,7 @@ import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ImageStep;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
@@ -92,6 +93,7 @@ final class ServiceImage {
     return builds()
         .chosen(isBuilt() ? stack.hints().builder() : "")
         .filter(_ -> PinnedImage.isName(name) && mayPin())
+        .filter(_ -> isBuilt() || pin().isPresent() || stack.view().has(Default.IMAGE_PINS))
         .filter(_ -> isBuilt() || declared.label(ImageTracking.LABEL).isEmpty());
   }
 

@@ -1,0 +1,111 @@
+package io.skep.model;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Every default that a release has changed so that a working script could tell. A swarm keeps the
+ * defaults of the release that it last ran with until {@code skep upgrade defaults} adopts others.
+ * Code asks {@code view.has(DEFAULT)}. Releases are named by their formats, and the table in {@code
+ * docs/reference/upgrades.md} is generated from this one.
+ */
+public enum Default {
+  COMPOSE_READING(
+      4,
+      "a new stack whose files are not written for Swarm",
+      "has Swarm's rules",
+      "has Compose's rules, so a service without restart is not restarted"),
+  IMAGE_PINS(
+      4,
+      "an image that is in no registry, without --build",
+      "keeps its name, and must be on the nodes",
+      "is named by its ID, and is sent to the nodes"),
+  DOCKER_CONTEXT(
+      4,
+      "a command of Skep on a node, without DOCKER_HOST",
+      "uses that node's daemon",
+      "follows the current Docker context"),
+  DRAIN_CONSENT(
+      4,
+      "skep drain in a script, if a service would be down",
+      "drains, and exits with 1",
+      "changes nothing without --yes, and exits with 1"),
+  VOLUME_FENCING(
+      4,
+      "a cluster volume for one writer, on a node that is down",
+      "is detached after two minutes, which can corrupt it",
+      "stays there unless its driver is trusted"),
+  PLAIN_SOCKETS(
+      4,
+      "a new plain container that mounts docker.sock",
+      "gets the engine's API",
+      "gets the swarm's API"),
+  COMPOSE_WAITS(
+      5,
+      "a service of a Compose file whose node with data is away",
+      "may start empty elsewhere after the swarm's waiting time",
+      "waits for that node"),
+  ONE_WRITER(
+      5,
+      "a second instance of a program on a local volume, as with start-first",
+      "starts, and is reported",
+      "is refused, or waits for the first, if it is a database or a stranger"),
+  SPARED_VOLUMES(
+      5,
+      "docker volume prune, for a volume that a stopped service needs",
+      "removes it",
+      "spares it"),
+  FIRST_RUNS(
+      5,
+      "the first run of a scheduled job that skep deploy has changed",
+      "is not watched",
+      "fails the deployment if it fails within its monitoring time"),
+  UNKNOWN_FIELDS(
+      5,
+      "a field of a service that Skep does not know",
+      "is dropped",
+      "is dropped, and needs the right privileged");
+
+  /** The header of {@code /_ping} that names the defaults of a node's swarm by their format. */
+  public static final String HEADER = "Skep-Defaults";
+
+  /** The defaults of this release. */
+  public static final int NEWEST = Release.CURRENT.format();
+
+  private final int format;
+  private final String subject;
+  private final String before;
+  private final String after;
+
+  Default(int format, String subject, String before, String after) {
+    this.format = format;
+    this.subject = subject;
+    this.before = before;
+    this.after = after;
+  }
+
+  /** Whether the defaults of the release with this format include it. */
+  public boolean isIn(int defaults) {
+    return defaults >= format;
+  }
+
+  /** Returns the release that has changed it. */
+  public Release since() {
+    return Release.oldestWith(format);
+  }
+
+  /** Returns what it concerns, as the subject of {@link #behaviourIn}. */
+  public String subject() {
+    return subject;
+  }
+
+  /** Returns what happens under the defaults of the release with this format. */
+  public String behaviourIn(int defaults) {
+    return isIn(defaults) ? after : before;
+  }
+
+  /** Returns those in which two releases differ. */
+  public static List<Default> between(int defaults, int others) {
+    return Stream.of(values()).filter(each -> each.isIn(defaults) != each.isIn(others)).toList();
+  }
+}
