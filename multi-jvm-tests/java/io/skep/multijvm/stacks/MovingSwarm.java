@@ -177,23 +177,33 @@ final class MovingSwarm implements AutoCloseable {
 
   /** Runs the command of each host, all at once. */
   void move() {
-    onAllHosts(this::command);
+    onAllHosts(name -> Ran.of(LIMIT, command(name)));
   }
 
   void moveBack() {
-    onAllHosts(name -> migrate(name, List.of("back", "--yes")));
+    onAllHosts(this::goBack);
+  }
+
+  /** An engine may keep the port of its gossip; see {@code EngineGossip}. */
+  private Ran goBack(String name) {
+    Ran back = run(name, "back", "--yes");
+    if (!back.err().contains("is taken. Restart the engine")) {
+      return back;
+    }
+    machine(name).stopEngine();
+    machine(name).startEngine();
+    return run(name, "back", "--yes");
   }
 
   /** Ends at the first failure, as the other commands would wait for that host. */
-  private void onAllHosts(Function<String, ProcessBuilder> command) {
+  private void onAllHosts(Function<String, Ran> command) {
     CompletableFuture<Void> failed = new CompletableFuture<>();
     CompletableFuture<?>[] runs =
         names.stream()
             .map(
                 name ->
                     CompletableFuture.runAsync(
-                            () -> Ran.of(LIMIT, command.apply(name)).orThrow(),
-                            Thread::startVirtualThread)
+                            () -> command.apply(name).orThrow(), Thread::startVirtualThread)
                         .whenComplete(
                             (_, failure) ->
                                 Optional.ofNullable(failure)

@@ -93,6 +93,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     List<Inventory.Node> back = now.nodes().stream().filter(it -> up.contains(it.id())).toList();
     ReturnPlan plan = ReturnPlan.of(old, saved.scope(), now.withNodes(back), saved.doubts());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
+    plan.replicas().keySet().forEach(service -> empty(old, service));
     SortedMap<String, Long> renewed = plan.renewed(old, now);
     renewed.keySet().forEach(service -> renew(old, service, 0));
     progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));
