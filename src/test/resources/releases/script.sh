@@ -62,7 +62,7 @@ step 2 'back up, export and verify' '
   status skep export -o history.ndjson; status skep verify history.ndjson; status skep verify none'
 step 2 'undo a removal' '
   status docker service rm web; soon "[ -z \"\$(containers web)\" ]"
-  status skep undo --yes "$(skep undo | tee -a steps.log | awk "/web/ && /remov/ {print \$1}")"
+  status skep undo --yes "$(skep undo | tee -a steps.log | awk "/web/ && /remov/ {id = \$1} END {print id}")"
   runs web 1'
 step 3 'deploy an image that is in no registry' '
   cat >shop.yaml <<END

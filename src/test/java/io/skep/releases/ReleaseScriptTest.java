@@ -65,8 +65,8 @@ final class ReleaseScriptTest {
           .untilAsserted(() -> daemon.skep("upgrade", "finish").orThrow());
       afterUpgrade.accept(daemon);
       String results = ReleaseScript.run(host, daemon, Path.of(""), format);
+      System.out.println(Files.readString(host.folder().resolve("steps.log")));
       assertThat(results)
-          .as(Files.readString(host.folder().resolve("steps.log")))
           .isEqualTo(Files.readString(expected.file("script.txt")))
           .doesNotContain("never: ");
     }
