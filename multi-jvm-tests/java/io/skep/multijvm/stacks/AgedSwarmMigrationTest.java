@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -211,16 +213,24 @@ final class AgedSwarmMigrationTest {
       }
       all.addAll(refusals);
       System.out.println(String.join("\n", refusals));
-      refusals.forEach(this::follow);
+      Set<String> services = new HashSet<>();
+      refusals.stream().filter(it -> services.add(serviceOf(it))).forEach(this::follow);
       steady();
     }
     throw new AssertionError("the remedies lead nowhere: " + all);
   }
 
+  private static String serviceOf(String refusal) {
+    return refusal.replaceAll("^service ([\\w-]+).*", "$1");
+  }
+
   private void follow(String refusal) {
-    String name = refusal.replaceAll("^service ([\\w-]+).*", "$1");
+    String name = serviceOf(refusal);
     Matcher command = COMMAND.matcher(refusal);
     if (refusal.contains("is a job that still runs")) {
+      if (swarm.containers(name).isEmpty()) {
+        docker("service rm " + name); // Its task was on the lost host.
+      }
       end(name, 9, 0);
     } else if (refusal.contains("give it a spec that works")) {
       update(name, "--no-resolve-image --entrypoint= --init --force ");

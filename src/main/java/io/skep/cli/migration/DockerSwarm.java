@@ -3,6 +3,7 @@ package io.skep.cli.migration;
 import io.skep.cli.client.ApiClient;
 import io.skep.migration.Inventory;
 import io.skep.migration.ReturnPlan;
+import io.skep.model.UrlText;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
@@ -96,7 +97,6 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     plan.replicas().keySet().forEach(service -> empty(old, service));
     SortedMap<String, Long> renewed = plan.renewed(old, now);
     renewed.keySet().forEach(service -> renew(old, service, 0));
-    progress.require(longestStop(old), () -> stopping(old, plan.replicas().keySet()));
     activate(old);
     renewed.forEach((service, slots) -> renew(old, service, slots));
     if (plan.replicas().isEmpty()) {
@@ -140,15 +140,24 @@ record DockerSwarm(ApiClient engine, Progress progress) {
 
   /**
    * Scales a service to 0 until none of its tasks is listed. A slot with an ended task would count
-   * as filled, and each update removes only the newest of them.
+   * as filled, and each update removes only the newest of them. A node that is down keeps its
+   * tasks.
    */
   private void empty(Inventory saved, String service) {
     progress.require(
-        LIMIT,
+        LIMIT.plus(longestStop(saved)),
         () -> {
           scale(saved, service, 0);
-          return SwarmReader.tasks(engine).getOrDefault(id(saved, service), List.of()).stream()
-              .map(task -> service + "." + task.slot() + " to be removed")
+          Set<String> up = nodesUp();
+          String filter = UrlText.encode("{\"service\":{\"" + id(saved, service) + "\":true}}");
+          return engine
+              .get("/tasks?filters=" + filter)
+              .valueStream()
+              .filter(
+                  task ->
+                      !task.path("DesiredState").asText().equals("remove")
+                          || up.contains(task.path("NodeID").asText()))
+              .map(task -> service + "." + task.path("Slot").asLong() + " to be removed")
               .distinct()
               .toList();
         });
