@@ -21,7 +21,7 @@ step() {
   eval "$3" 2>>steps.log </dev/null
 }
 
-docker service ls -q | xargs -r docker -H unix:///run/skep/skep.sock service rm >/dev/null
+for old in $(docker service ls -q); do docker service rm "$old" >/dev/null; done
 docker -H "$ENGINE" tag busybox shop:v4
 soon 'docker node ls | grep -q Ready'
 

@@ -155,9 +155,9 @@ final class TaskWork {
    * Refuses a mount of an image that a task could not run. A pinned image that the spec names
    * without a template passes, as the managers have checked the right to it.
    */
-  private void requireMountable(ContainerSpec asked, List<Mount> mounts) {
+  private void requireMountable(ContainerSpec asked, @Nullable List<Mount> mounts) {
     List<Mount> literal = Objects.requireNonNullElse(asked.mounts(), List.of());
-    for (Mount mount : mounts) {
+    for (Mount mount : Objects.requireNonNullElse(mounts, List.<Mount>of())) {
       String source = String.valueOf(mount.source());
       boolean isJudged =
           PinnedImage.isTag(ImageName.familiar(source))

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +133,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
       Optional<Verified> verified =
           verify(
               piece,
-              Stream.ofNullable(start.signer()).toList(),
+              Optional.ofNullable(start.signer()).stream().toList(),
               isWithin ? earlier : null,
               isVouchedFor);
       if (start.after() > 0

@@ -10,6 +10,7 @@ import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * What helps against the error of a task.
@@ -57,8 +57,8 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
     if (pull != null || error.startsWith("No such image")) {
       return pull != PullFailure.LOGIN_REFUSED && !other.image().equals(task.spec().image());
     }
-    return Stream.ofNullable(other.containerSpec())
-        .flatMap(container -> Stream.ofNullable(container.mounts()).flatMap(List::stream))
+    return Optional.ofNullable(other.containerSpec()).map(ContainerSpec::mounts).stream()
+        .flatMap(List::stream)
         .noneMatch(mount -> error.endsWith(NO_PATH + mount.source()));
   }
 

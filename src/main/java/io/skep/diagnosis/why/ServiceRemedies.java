@@ -317,7 +317,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
               }
               HealthVerdict verdict = ServiceHealth.ofTasks(then, id, next.meta().time()).verdict();
               return verdict.state() == HealthVerdict.State.FAILING
-                  && Stream.ofNullable(verdict.task())
+                  && Optional.ofNullable(verdict.task()).stream()
                       .flatMap(task -> then.task(task).stream())
                       .anyMatch(task -> task.value().outcome().isError());
             })
@@ -355,7 +355,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                             inquiry.reads(good.spec())
                                 && References.allExist(inquiry.view(), good.spec())
                                 && !wasFailing(good)
-                                && Stream.ofNullable(good.spec().taskTemplate())
+                                && Optional.ofNullable(good.spec().taskTemplate()).stream()
                                     .allMatch(avoids.and(this::hasNode)))
                     .map(
                         good ->

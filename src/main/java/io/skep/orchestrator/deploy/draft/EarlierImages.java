@@ -5,6 +5,7 @@ import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +17,7 @@ public record EarlierImages(Draft draft) {
     return draft.changes().services().stream()
         .flatMap(
             step ->
-                Stream.ofNullable(step.to())
+                Optional.ofNullable(step.to()).stream()
                     .map(ServiceStep.Version::spec)
                     .filter(spec -> spec.replicas().orElse(1L) > 0)
                     .filter(
