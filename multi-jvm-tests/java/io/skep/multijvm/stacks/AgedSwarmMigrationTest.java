@@ -96,7 +96,7 @@ final class AgedSwarmMigrationTest {
   private void age() {
     Map<String, Past> pasts = new TreeMap<>();
     List<Past> all = new ArrayList<>(List.of(Past.values()));
-    all.addAll(all);
+    all.addAll(List.of(Past.values()));
     Collections.shuffle(all, random);
     for (Past past : all) {
       int number = pasts.size();
