@@ -137,7 +137,9 @@ final class StackUndoTest {
   })
   void theFirstRunOfAScheduledJobIsWatchedForAWhile(String image, DeploymentState end) {
     String job =
-        "a: {image: '%s', deploy: {mode: replicated-job, restart_policy: {condition: none}, labels: {io.skep.cron: '@daily'}}}";
-    assertThat(bench.end(bench.start(bench.draft(job.formatted(image)))).state()).isEqualTo(end);
+        "a: {image: '"
+            + image
+            + "', deploy: {mode: replicated-job, restart_policy: {condition: none}, labels: {io.skep.cron: '@daily'}}}";
+    assertThat(bench.end(bench.start(bench.draft(job))).state()).isEqualTo(end);
   }
 }

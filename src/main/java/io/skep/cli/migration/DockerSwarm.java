@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Stops all tasks of Docker Swarm through a manager, and starts them again beside their data. */
@@ -96,9 +97,10 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
     plan.replicas().keySet().forEach(service -> empty(old, service));
     SortedMap<String, Long> renewed = plan.renewed(old, now);
-    renewed.keySet().forEach(service -> renew(old, service, 0));
+    renewed.keySet().forEach(service -> forget(old, service));
+    renewed.keySet().removeIf(service -> isGlobal(old, service));
     activate(old);
-    renewed.forEach((service, slots) -> renew(old, service, slots));
+    refill(old, renewed, plan);
     if (plan.replicas().isEmpty()) {
       return plan;
     }
@@ -112,29 +114,57 @@ record DockerSwarm(ApiClient engine, Progress progress) {
           .ifPresent(_ -> unplaced(old, round).forEach(service -> withdraw(old, plan, service)));
     }
     activate(old);
-    // The second update makes the previous spec, to which a rollback leads, one with all replicas.
-    for (int update = 0; update < 2; update++) {
-      plan.replicas().forEach((service, replicas) -> scale(old, service, replicas));
-    }
+    refill(old, plan.replicas(), plan);
     return plan;
   }
 
-  /** Gives a service new tasks in this many slots. A global one has no number, and is forced. */
-  private void renew(Inventory saved, String service, long slots) {
-    if (!Objects.requireNonNull(saved.services().get(service)).spec().isGlobal()) {
-      if (slots == 0) {
-        empty(saved, service);
-      } else {
-        scale(saved, service, slots);
-        scale(saved, service, slots); // so that a rollback does not lead to 0 replicas
-      }
-    } else if (slots > 0) {
-      Updates.spec(
-          engine,
-          "/services/" + id(saved, service),
-          spec ->
-              spec.withObject("/TaskTemplate")
-                  .put("ForceUpdate", spec.at("/TaskTemplate/ForceUpdate").asLong() + 1));
+  /**
+   * Makes Docker Swarm forget how the tasks of a service have ended. The forced update, while all
+   * nodes are drained, covers a global service and the tasks that a node which is down keeps.
+   */
+  private void forget(Inventory saved, String service) {
+    Updates.spec(
+        engine,
+        "/services/" + id(saved, service),
+        spec ->
+            spec.withObject("/TaskTemplate")
+                .put("ForceUpdate", spec.at("/TaskTemplate/ForceUpdate").asLong() + 1));
+    if (!isGlobal(saved, service)) {
+      empty(saved, service);
+    }
+  }
+
+  private static boolean isGlobal(Inventory saved, String service) {
+    return Objects.requireNonNull(saved.services().get(service)).spec().isGlobal();
+  }
+
+  /** Scales services up, and notes in the plan those that Docker Swarm leaves short. */
+  private void refill(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
+    // The second update makes the previous spec, to which a rollback leads, one with all replicas.
+    for (int update = 0; update < 2; update++) {
+      slots.forEach((service, count) -> scale(saved, service, count));
+    }
+    Supplier<List<String>> lacking =
+        () -> {
+          Map<String, List<Inventory.Task>> tasks = SwarmReader.tasks(engine);
+          return slots.keySet().stream()
+              .filter(
+                  service ->
+                      tasks.getOrDefault(id(saved, service), List.of()).stream()
+                              .filter(task -> task.wanted() || task.started())
+                              .map(Inventory.Task::slot)
+                              .distinct()
+                              .count()
+                          < slots.getOrDefault(service, 0L))
+              .toList();
+        };
+    if (progress.await(LIMIT, lacking).isPresent()) {
+      lacking
+          .get()
+          .forEach(
+              service ->
+                  plan.incomplete()
+                      .put(service, "Docker Swarm has not started all of its replicas"));
     }
   }
 
