@@ -142,4 +142,13 @@ final class StackUndoTest {
             + "', deploy: {mode: replicated-job, restart_policy: {condition: none}, labels: {io.skep.cron: '@daily'}}}";
     assertThat(bench.end(bench.start(bench.draft(job))).state()).isEqualTo(end);
   }
+
+  @Test
+  void theRunOfAnEarlierSpecProvesNothingAboutAScheduledJob() {
+    String job =
+        "a: {image: 'web:1', deploy: {mode: replicated-job, restart_policy: {condition: none}, labels: {io.skep.cron: '@daily'}}}";
+    bench.deploy(job);
+    assertThat(bench.end(bench.start(bench.draft(job.replace("web:1", "jobfail:1")))).state())
+        .isEqualTo(DeploymentState.ROLLED_BACK);
+  }
 }

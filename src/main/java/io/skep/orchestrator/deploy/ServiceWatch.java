@@ -96,7 +96,7 @@ final class ServiceWatch {
     Readiness run = readiness();
     Instant until =
         wanted()
-            .filter(task -> task.outcome() == TaskOutcome.NOT_ENDED)
+            .filter(task -> isRecent(task) && task.outcome() == TaskOutcome.NOT_ENDED)
             .map(this::provenAt)
             .max(Instant::compareTo)
             .orElse(Instant.MAX);
