@@ -4,12 +4,14 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ForgedException;
+import io.skep.cli.backup.BackupMounts;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.ComposeExport;
 import io.skep.cli.output.ProgressLine;
 import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.migration.compose.ComposeFile;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -84,13 +86,17 @@ public final class ExportCommand implements Callable<Integer> {
               + " [--allow-stale])");
     }
     try {
+      BackupMounts mounts = BackupMounts.ofUser();
+      Path directory = Directories.parent(file.toAbsolutePath());
+      mounts.requireMounted(directory);
       VerifyCommand.print(spec, apiClientOptions.json, saveAheadOfArchive(file), 0);
+      mounts.remember(directory, spec.commandLine().getErr());
       return 0;
     } catch (ConnectionClosedException e) {
       throw new CommandFailed(
           "nothing was saved in " + file + ": the manager broke the export off; see 'skep health'");
     } catch (IOException e) {
-      throw new CommandFailed("nothing was saved in " + file + ": " + e);
+      throw new CommandFailed("nothing was saved in " + file + ": " + CommandFailed.reason(e));
     }
   }
 

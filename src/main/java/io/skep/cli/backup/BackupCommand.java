@@ -124,18 +124,14 @@ public final class BackupCommand implements Callable<Integer> {
       warn(stale, saved.earlier());
       return 0;
     } catch (IOException e) {
-      throw new CommandFailed("backup to " + place + ": " + e);
+      throw new CommandFailed("backup to " + place + ": " + CommandFailed.reason(e));
     }
   }
 
   /** Notes the success for later checks. The backup is whole even if that fails. */
   private void report(ApiClient api, BackupMounts mounts, BackupPlace target) {
     PrintWriter err = spec.commandLine().getErr();
-    try {
-      mounts.remember(target.directory());
-    } catch (IOException e) {
-      err.println("skep: warning: a later backup will not notice if this mount is missing: " + e);
-    }
+    mounts.remember(target.directory(), err);
     try {
       api.send(Request.Method.POST, "/skep/v1/backup/saved", "{}", Map.of()).close();
     } catch (CommandFailed e) {

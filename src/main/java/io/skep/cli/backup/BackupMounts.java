@@ -5,6 +5,7 @@ import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import io.skep.files.TextFile;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,16 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers on which mount each directory was when a backup was last saved there. If that mount
- * goes away, the same path leads to the disk below it, where a backup would be saved unnoticed.
+ * Remembers on which mount each directory was when a backup or export was last saved there. If that
+ * mount goes away, the same path leads to the disk below it, where a file would be saved unnoticed.
  *
  * @param file has a line for each directory, with a tab and its mount point
  */
-record BackupMounts(Path file) {
+public record BackupMounts(Path file) {
   private static final int MAX_DIRECTORIES = 100;
 
   /** Returns those of the current user. */
-  static BackupMounts ofUser() {
+  public static BackupMounts ofUser() {
     String state = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
     String home =
         Objects.requireNonNullElse(System.getenv("HOME"), System.getProperty("user.home"));
@@ -33,14 +34,14 @@ record BackupMounts(Path file) {
   }
 
   /** Throws {@link CommandFailed} if the mount that the directory was on is not there. */
-  void requireMounted(Path directory) throws IOException {
+  public void requireMounted(Path directory) throws IOException {
     Path now = mountPoint(directory);
     for (String line : lines()) {
       if (line.startsWith(key(directory))) {
         Path before = Path.of(line.substring(key(directory).length()));
         if (!before.equals(now) && before.startsWith(now)) {
           throw new CommandFailed(
-              ("no backup was made: nothing is mounted on %s, where the earlier backups are"
+              ("nothing was saved: nothing is mounted on %s, where the earlier files are"
                       + " (expected: mount it; to use the disk below it instead, delete its line"
                       + " in %s)")
                   .formatted(before, file));
@@ -50,7 +51,16 @@ record BackupMounts(Path file) {
   }
 
   /** Remembers the present mount of a directory. */
-  void remember(Path directory) throws IOException {
+  public void remember(Path directory, PrintWriter warnings) {
+    try {
+      remember(directory);
+    } catch (IOException e) {
+      warnings.println(
+          "skep: warning: later commands will not notice if this mount is missing: " + e);
+    }
+  }
+
+  private void remember(Path directory) throws IOException {
     Path mount = mountPoint(directory);
     String own = key(directory) + mount;
     List<String> known = lines();

@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import java.io.IOException;
 import java.io.Serial;
 
 /** A command was refused or failed. The message is a single line for the user. */
@@ -20,5 +21,12 @@ public final class CommandFailed extends RuntimeException {
 
   public int status() {
     return status;
+  }
+
+  /** Returns the words of a failure. Only a subclass says more than its message, by its name. */
+  public static String reason(IOException failure) {
+    return failure.getClass() == IOException.class
+        ? String.valueOf(failure.getMessage())
+        : failure.toString();
   }
 }
