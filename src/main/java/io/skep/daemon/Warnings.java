@@ -3,6 +3,7 @@ package io.skep.daemon;
 import io.skep.command.admission.FormatRules;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
+import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.model.Feature;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ record Warnings(Settings settings, SwarmHost host) {
         .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
         .isEmpty()) {
       host.backups().overdue(Instant.now()).ifPresent(condition -> all.add(condition.message()));
+      host.examined().flatMap(ExaminedNode::promotionTrouble).ifPresent(all::add);
     }
     return all;
   }
