@@ -357,6 +357,7 @@ final class RoomsTest {
         .as("this node's start, and its own log, membership and connections")
         .containsOnly(
             "daemon.CarrierWatchdog",
+            "daemon.ContextMark",
             "daemon.RepeatedMessages",
             "daemon.manager.LeaderAnnouncer",
             "daemon.manager.ManagerSystem",

@@ -227,6 +227,7 @@ public final class Daemon implements AutoCloseable {
     cleanup = CleanupConnection.start(options, host, clients.records(), clock);
     cleanup.ifPresent(started::push);
     sockets.serveBy(listen(system, engineProxy, clients));
+    ContextMark.keep(system, options.hosts(), host::defaults);
     started.push(
         WarmupRunner.begin(
             () -> manager(host),

@@ -14,7 +14,7 @@ public enum Default {
       4,
       "a new stack whose files are not written for Swarm",
       "has Swarm's rules",
-      "has Compose's rules, so a service without restart is not restarted"),
+      "has Compose's rules, so a service without restart is not restarted; existing stacks keep theirs"),
   IMAGE_PINS(
       4,
       "an image that is in no registry, without --build",
@@ -42,7 +42,7 @@ public enum Default {
       "gets the swarm's API"),
   COMPOSE_WAITS(
       5,
-      "a service of a Compose file whose node with data is away",
+      "a service with Compose's rules whose node with data is away",
       "may start empty elsewhere after the swarm's waiting time",
       "waits for that node"),
   ONE_WRITER(
@@ -68,6 +68,9 @@ public enum Default {
 
   /** The header of {@code /_ping} that names the defaults of a node's swarm by their format. */
   public static final String HEADER = "Skep-Defaults";
+
+  /** The file beside a node's socket while its swarm lacks {@link #DOCKER_CONTEXT}. */
+  public static final String NO_CONTEXTS_FILE = "no-contexts";
 
   /** The defaults of this release. */
   public static final int NEWEST = Release.CURRENT.format();

@@ -27,6 +27,11 @@ public final class StoredDefaults {
     return known;
   }
 
+  /** Notes that the leader runs release 0.3.0 or an earlier one, which have the same defaults. */
+  public void setToThirdRelease() {
+    set(Release.THIRD.format());
+  }
+
   /** Keeps what a manager has said. */
   public void set(int defaults) {
     if (defaults != known) {

@@ -79,6 +79,7 @@ final class TakeOverTest {
   }
 
   private static void composeUp(EngineHost host, Path file) {
+    host.docker().ok("network", "prune", "-f"); // Other classes have stacks of the same name.
     String id = host.docker().ok("create", "busybox", "true").strip();
     host.docker().ok("commit", "--change", "VOLUME /image", id, "database");
     ProcessBuilder up =

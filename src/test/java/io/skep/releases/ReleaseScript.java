@@ -43,7 +43,7 @@ public final class ReleaseScript {
             List.of(
                 "sh",
                 "-ec",
-                "mkdir -p /run/skep; ln -s \"$1\" /run/skep/skep.sock; cd \"$0\"; shift; exec \"$@\"",
+                "mkdir -p /run/skep; ln -s \"$1\" \"${1%/*}/no-contexts\" /run/skep; cd \"$0\"; shift; exec \"$@\"",
                 host.folder().toString(),
                 daemon.uri().getPath(),
                 Kept.ALL.resolve("script.sh").toAbsolutePath().toString(),

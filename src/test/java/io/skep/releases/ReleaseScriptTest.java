@@ -46,6 +46,9 @@ final class ReleaseScriptTest {
         new Kept("13be9469"),
         daemon -> {
           assertThat(daemon.skep("upgrade", "defaults").exit()).as("without --yes").isOne();
+          assertThat(daemon.skep("upgrade", "defaults", "--json", "--dry-run").orThrow())
+              .doesNotContain("dryRun")
+              .contains(Default.ONE_WRITER.subject());
           assertThat(daemon.skep("upgrade", "defaults", "--of=0.4.0", "--yes").orThrow())
               .contains(Default.IMAGE_PINS.subject())
               .doesNotContain(Default.ONE_WRITER.subject());

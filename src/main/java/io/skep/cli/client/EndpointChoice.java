@@ -65,40 +65,15 @@ record EndpointChoice(
             () ->
                 variable("DOCKER_CONTEXT")
                     .or(() -> Optional.of(DockerConfig.of(environment).currentContext()))
-                    .filter(
-                        name ->
-                            !name.isEmpty() && !name.equals(NO_CONTEXT) && followsContext(name)))
+                    .filter(_ -> followsContexts()))
         .filter(name -> !name.isEmpty() && !name.equals(NO_CONTEXT))
         .map(name -> Endpoint.ofContext(name, environment))
         .filter(endpoint -> !isOwnEngine(endpoint));
   }
 
   /** A node whose swarm has the defaults of 0.3.0 knows no contexts, unless an option names one. */
-  private boolean followsContext(String name) {
-    if (!Files.exists(Path.of(Endpoint.DEFAULT_SOCKET)) || isUsual(name)) {
-      return true;
-    }
-    return CompletableFuture.supplyAsync(
-            () -> {
-              try (ApiClient api = ApiClient.at(usual())) {
-                return api.has(Default.DOCKER_CONTEXT);
-              }
-            },
-            Thread::startVirtualThread)
-        .orTimeout(PING_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(_ -> true)
-        .join();
-  }
-
-  private boolean isUsual(String context) {
-    try {
-      return DockerConfig.of(environment)
-          .context(context)
-          .host()
-          .equals("unix://" + Endpoint.DEFAULT_SOCKET);
-    } catch (CommandFailed _) {
-      return false;
-    }
+  private static boolean followsContexts() {
+    return !Files.exists(Path.of(Endpoint.DEFAULT_SOCKET).resolveSibling(Default.NO_CONTEXTS_FILE));
   }
 
   private Optional<String> variable(String... names) {

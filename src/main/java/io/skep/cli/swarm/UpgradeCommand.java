@@ -86,13 +86,16 @@ public final class UpgradeCommand implements Callable<Integer> {
       text.println("  then:  " + change.path("then").asText());
     }
     String to = plan.path("to").asText();
-    if (plan.path("from").asText().equals(to)
-        || consent.allows("give the swarm the defaults of Skep " + to, InScript.ASKS_OR_FAILS)) {
-      JsonNode done = consent.dryRun ? plan : api.call(Request.Method.POST, path, "");
+    String action = "give the swarm the defaults of Skep " + to;
+    if (consent.dryRun) {
       options.print(
-          spec, done, out -> out.println("The swarm has the defaults of Skep " + to + "."));
-    } else {
-      options.print(spec, plan, _ -> {});
+          spec, plan, out -> out.println("This would " + action + ". Nothing was changed."));
+    } else if (plan.path("from").asText().equals(to)
+        || consent.allows(action, InScript.ASKS_OR_FAILS)) {
+      options.print(
+          spec,
+          api.call(Request.Method.POST, path, ""),
+          out -> out.println("The swarm has the defaults of Skep " + to + "."));
     }
     return 0;
   }

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -159,7 +160,9 @@ public final class ManagerConnections {
     List<String> all =
         context.state().member() ? seen.managers() : context.state().managersWith(seen.managers());
     link.tell(
-        new AgentLink.Know(new Frame.Managers(seen.term(), seen.leader(), seen.gossip(), all)));
+        new AgentLink.Know(
+            new Frame.Managers(
+                seen.term(), seen.leader(), seen.gossip(), all, Map.of(), seen.defaults())));
   }
 
   /** The addresses at which managers may be, besides the known ones. */
@@ -253,6 +256,8 @@ public final class ManagerConnections {
       heard = said;
       if (said.defaults() != 0) {
         defaults.set(said.defaults());
+      } else if (!context.state().isManager() && said.leader() != null && said.ids().isEmpty()) {
+        defaults.setToThirdRelease(); // Later leaders send the managers' ids.
       }
       failure = "";
       if (said.gossip() != null) {

@@ -7,8 +7,9 @@ import io.skep.api.access.TeamSwarm.Answer;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -207,7 +208,9 @@ final class DeploymentRightsTest {
   @Test
   void tooManyPortsAreRefusedBeforeThePlanDescribesThem() {
     String ports =
-        String.join(",", Collections.nCopies(17_000, "{'target':1,'published':'20000'}"));
+        IntStream.range(20_000, 37_000)
+            .mapToObj(port -> "{'target':1,'published':'" + port + "'}")
+            .collect(Collectors.joining(","));
     Answer refused =
         swarm.send(
             "adam",

@@ -1,0 +1,70 @@
+package io.skep.daemon;
+
+import io.skep.api.http.ListenAddress;
+import io.skep.model.Default;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a file beside the daemon's socket while its swarm lacks {@link Default#DOCKER_CONTEXT}. The
+ * file outlasts the daemon, so that a command does not turn to another swarm when this one is down.
+ */
+final class ContextMark {
+  private static final Logger LOG = LoggerFactory.getLogger(ContextMark.class);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private final List<Path> files;
+  private final IntSupplier defaults;
+  private int written;
+
+  private ContextMark(List<ListenAddress> hosts, IntSupplier defaults) {
+    this.defaults = defaults;
+    this.files =
+        hosts.stream()
+            .flatMap(
+                host ->
+                    host instanceof ListenAddress.Unix(Path path)
+                        ? Stream.of(path)
+                        : Stream.empty())
+            .filter(socket -> socket.endsWith("skep.sock"))
+            .map(socket -> socket.resolveSibling(Default.NO_CONTEXTS_FILE))
+            .toList();
+  }
+
+  /** Keeps the file up to date until the actor system ends. */
+  static void keep(ActorSystem<?> system, List<ListenAddress> hosts, IntSupplier defaults) {
+    ContextMark mark = new ContextMark(hosts, defaults);
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(PERIOD, PERIOD, mark::update, system.executionContext());
+    mark.update();
+  }
+
+  private synchronized void update() {
+    int now = defaults.getAsInt();
+    if (now == written) {
+      return;
+    }
+    written = now;
+    for (Path file : files) {
+      try {
+        if (Default.DOCKER_CONTEXT.isIn(now)) {
+          Files.deleteIfExists(file);
+        } else {
+          Files.write(file, new byte[0]);
+        }
+      } catch (IOException e) {
+        LOG.warn("could not update {}, by which commands know the swarm's defaults", file, e);
+      }
+    }
+  }
+}
