@@ -1,11 +1,9 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.task.Task;
-import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.ConfigId;
 import io.skep.model.SecretId;
 import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.state.Endpoints;
 import io.skep.state.SharedObjects;
@@ -54,20 +52,7 @@ record Handover(SlotTask old, SlotTask replacement) {
       service.createWaiting(task.slot(), null, notBefore, old.id(), cause);
       return;
     }
-    TaskCreated copy =
-        new TaskCreated(
-            task.serviceId(),
-            task.serviceName(),
-            task.serviceLabels(),
-            task.slot(),
-            null,
-            task.revision(),
-            task.spec(),
-            task.endpoint(),
-            TaskState.READY,
-            notBefore,
-            old.id());
-    service.draft().create(service.ids().get(), copy, cause);
+    service.createCopy(old.id(), null, notBefore, cause);
   }
 
   private static boolean hasAllItNeeds(SharedObjects shared, TaskSpec spec) {

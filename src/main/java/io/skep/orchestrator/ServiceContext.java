@@ -189,26 +189,35 @@ record ServiceContext(
   /** Creates a task that waits in state READY until it is due. */
   void createWaiting(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
-    TaskCreated task = task(service().stable(), slot, node, TaskState.READY, notBefore, replaces);
     UpdateStatus status = service().updateStatus();
     if (replaces != null && service().hasPaused() && status != null && status.lacksImage()) {
-      // No task can start with the present spec, so a replacement gets that of its predecessor.
-      Task old = view.task(replaces).orElseThrow().value();
-      task =
-          new TaskCreated(
-              id,
-              task.serviceName(),
-              old.serviceLabels(),
-              slot,
-              node,
-              old.revision(),
-              old.spec(),
-              old.endpoint(),
-              TaskState.READY,
-              notBefore,
-              replaces);
+      createCopy(replaces, node, notBefore, cause); // No task can start with the present spec.
+      return;
     }
-    draft.create(ids.get(), task, cause);
+    draft.create(
+        ids.get(),
+        task(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
+        cause);
+  }
+
+  /** The same with the spec of the task that it replaces. */
+  void createCopy(TaskId replaces, @Nullable NodeId node, Instant notBefore, long cause) {
+    Task old = view.task(replaces).orElseThrow().value();
+    draft.create(
+        ids.get(),
+        new TaskCreated(
+            id,
+            old.serviceName(),
+            old.serviceLabels(),
+            old.slot(),
+            node,
+            old.revision(),
+            old.spec(),
+            old.endpoint(),
+            TaskState.READY,
+            notBefore,
+            replaces),
+        cause);
   }
 
   /** Creates a canary. No other task gets the present spec until the canaries are promoted. */

@@ -190,7 +190,8 @@ final class BuildPipelinesTest {
         docker service rollback -d shop_web
         until docker service inspect shop_web | grep -q 'a missing image'; do sleep 0.3; done
         old=$(docker ps -qf name=shop_web); docker -H $ENGINE kill $old
-        until [ -n "$(docker ps -qf name=shop_web | grep -v $old)" ]; do sleep 0.3; done
+        for _ in $(seq 90); do [ -z "$(docker ps -qf name=shop_web | grep -v $old)" ] || exit 0; sleep 1; done
+        docker service ps --no-trunc shop_web; docker images; skep why shop_web; exit 1
         """);
     runs("last");
   }

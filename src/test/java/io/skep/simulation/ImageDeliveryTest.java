@@ -10,11 +10,14 @@ import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.orchestrator.image.ImageDelivery;
 import io.skep.state.SwarmView;
@@ -29,6 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Images that no registry has reach the nodes that need them, and old tasks wait for that. */
 final class ImageDeliveryTest {
@@ -337,5 +342,40 @@ final class ImageDeliveryTest {
             }
           }
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCrashedTaskComesBackWithItsImageWhileAnotherIsMissing(boolean rollsBack) {
+    deploy(ONE, 1);
+    if (rollsBack) {
+      deploy(TWO, 1);
+      bench.images.holders(ONE).clear();
+      Service service = bench.stacks.service("web");
+      bench
+          .swarm
+          .log()
+          .service(
+              bench.stacks.id("web"),
+              new ServiceCommand.RollBackService(
+                  service.revision(),
+                  new UpdateStatus(
+                      "rollback_started",
+                      bench.swarm.clock().instant(),
+                      null,
+                      "manually requested rollback")),
+              bench.swarm.user());
+    } else {
+      bench.stacks.edit("web", spec -> spec.withImage(TWO.reference()));
+    }
+    run(30);
+    Task before = bench.running().getFirst();
+    bench.swarm.nodes().forEach(SimulatedNode::crashOne);
+    run(30);
+    assertThat(bench.running())
+        .singleElement()
+        .isNotEqualTo(before)
+        .extracting(Task::spec)
+        .isEqualTo(before.spec());
   }
 }

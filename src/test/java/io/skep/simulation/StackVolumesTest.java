@@ -13,15 +13,19 @@ import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
 import io.skep.model.LeftData;
 import io.skep.model.TaskId;
+import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.TaskState;
+import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,7 +155,15 @@ final class StackVolumesTest {
         .singleElement()
         .asString()
         .contains("s_a and s_b run the same program on the volume s_data");
-    assertThat(others(bench.draft(two.replace("==n1", "!=n1")).warnings()))
+    assertThat(
+            others(
+                new NodeChecks(
+                        bench.draft(two.replace("==n1", "!=n1")),
+                        new ProjectOrigin("s", "/srv/s", Set.of(), ""),
+                        false,
+                        Set.of())
+                    .completed(Inventories.NONE)
+                    .warnings()))
         .singleElement()
         .asString()
         .contains("s_a and s_b", "each node has its own");

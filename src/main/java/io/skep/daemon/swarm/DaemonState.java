@@ -3,7 +3,10 @@ package io.skep.daemon.swarm;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
+import io.skep.model.Default;
+import io.skep.node.StoredDefaults;
 import io.skep.node.SwarmState;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,5 +63,13 @@ record DaemonState(
     return between == null
         ? LocalNodeStatus.OUTSIDE
         : LocalNodeStatus.of(between.nodeId(), between.advertiseAddress());
+  }
+
+  /** Returns the defaults of the swarm, whose directory this is. */
+  int defaults(Path swarm) {
+    if (in != null) {
+      return in.active().map(it -> it.view().current().defaults()).orElseGet(in::defaults);
+    }
+    return state() == LocalNodeState.INACTIVE ? Default.NEWEST : new StoredDefaults(swarm).get();
   }
 }

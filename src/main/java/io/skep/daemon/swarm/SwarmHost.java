@@ -20,14 +20,12 @@ import io.skep.daemon.settings.DaemonOptions;
 import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.Duties;
-import io.skep.model.Default;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
-import io.skep.node.StoredDefaults;
 import io.skep.node.SwarmState;
 import io.skep.orchestrator.oneoff.Leases;
 import io.skep.protocol.login.LoginSettings;
@@ -71,7 +69,6 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable SwarmNode swarmNode;
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
-  private volatile String roleFailure = "";
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
   private volatile Duties.Outside outside = Duties.Outside.NOTHING;
@@ -87,9 +84,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     this.clock = clock;
     this.images = new NodeImages(options.containers().images(), options.dataDir(), clock);
     this.logins = new NodeLogins(LoginSettings.of(options.settings().all()));
-    this.backups =
-        new BackupWatch(
-            options.dataDir(), BackupWatch.TIMER, options.settings().all(), clock.instant());
+    this.backups = BackupWatch.ofHost(options.dataDir(), options.settings().all(), clock);
     this.swarmJoiner =
         new SwarmJoiner(
             options,
@@ -101,19 +96,9 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public int defaults() {
-    SwarmNode node = swarmNode;
-    return manager()
-        .map(swarm -> swarm.view().current().defaults())
-        .orElseGet(
-            () ->
-                node != null
-                    ? node.defaults()
-                    : state() == LocalNodeState.INACTIVE
-                        ? Default.NEWEST
-                        : new StoredDefaults(data.swarm()).get());
+    return place().defaults(data.swarm());
   }
 
-  /** Returns the watch over the backups that are made through this daemon. */
   public BackupWatch backups() {
     return backups;
   }
@@ -456,14 +441,10 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
       SwarmState next = in.roles().prepare(in.node().actors());
       replace(in, () -> NodeStart.inRole(next, in.context().keys(), around()));
       LOG.info("node {} is a {} now", next.nodeId(), next.role());
-      roleFailure = "";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      if (!String.valueOf(e.getMessage()).equals(roleFailure)) {
-        roleFailure = String.valueOf(e.getMessage());
-        LOG.warn("could not change this node's role; will retry", e);
-      }
+      LOG.warn("could not change this node's role; will retry", e);
       soon(this::takeRole);
     }
   }

@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupWatch {
   /** The link that {@code systemctl enable skep-backup.timer} creates. */
-  public static final Path TIMER =
+  private static final Path TIMER =
       Path.of("/etc/systemd/system/timers.target.wants/skep-backup.timer");
 
   private static final String SETTING = "skep.backup.max-age";
@@ -49,6 +50,11 @@ public final class BackupWatch {
     } catch (IOException | DateTimeParseException _) {
       store();
     }
+  }
+
+  /** Returns the watch of a host whose timer is in the usual place. */
+  public static BackupWatch ofHost(Path dataDir, Config settings, InstantSource clock) {
+    return new BackupWatch(dataDir, TIMER, settings, clock.instant());
   }
 
   /** Returns the age that the settings allow a backup; empty for {@code auto} and {@code off}. */

@@ -120,7 +120,7 @@ paths:
       tags: [Operations]
       summary: Gives the swarm the defaults of a release, and lists what differs
       parameters:
-        - { $ref: "#/components/parameters/DryRun" }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only list what would differ }
         - name: release
           in: query
           description: a version such as 0.4.0; the default is that of the leader

@@ -119,6 +119,7 @@ final class SettingsTest {
         .containsExactlyInAnyOrderElementsOf(
             List.of(
                 "journal",
+                "backup.max-age",
                 "command.timeout",
                 "entity.idle",
                 "entity.maximum-waiting",
