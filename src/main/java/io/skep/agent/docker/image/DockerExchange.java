@@ -250,9 +250,21 @@ public final class DockerExchange implements ImageExchange {
                 () ->
                     isShortened
                         ? beginningWith(image.name()).filter(isIt).findFirst()
-                        : Optional.empty());
+                        : Optional.empty())
+            .or(() -> inspect(image.id()).filter(isIt).filter(_ -> hasContainerOf(image)));
     named.ifPresent(found -> tag(found.path("Id").asText(), image));
     return named.isPresent();
+  }
+
+  /** A prune removes all but one tag of an image in use; its containers still have the name. */
+  private boolean hasContainerOf(PinnedImage image) {
+    return engine
+        .list(
+            "/containers/json",
+            "{\"status\":[\"running\",\"exited\"],\"ancestor\":[\"" + image.id() + "\"]}")
+        .valueStream()
+        .flatMap(each -> engine.find("/containers/" + each.path("Id").asText() + "/json").stream())
+        .anyMatch(each -> each.at("/Config/Image").asText().equals(image.tag()));
   }
 
   private Stream<JsonNode> beginningWith(String name) {
