@@ -49,7 +49,7 @@ public enum Default {
       5,
       "a second instance of a program on a local volume, as with start-first",
       "starts, and is reported",
-      "is refused, or waits for the first, if it is a database or a stranger"),
+      "is refused, or waits for the first"),
   SPARED_VOLUMES(
       5,
       "docker volume prune, for a volume that a stopped service needs",
