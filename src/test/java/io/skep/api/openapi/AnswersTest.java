@@ -464,11 +464,13 @@ final class AnswersTest {
     }
     api.post(SKEP + "/upgrade/finish");
     api.post(SKEP + "/upgrade/defaults?dryRun=true&release=0.3.0");
+    api.post(SKEP + "/upgrade/defaults?release=0.4.0");
+    api.post(SKEP + "/upgrade/defaults");
     api.post(SKEP + "/migration/find-data", "{'sources':['data','/srv']}");
     api.post(SKEP + "/migration/finish");
     String recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();
     api.post(SKEP + "/backup", "{'recipients':['%s']}".formatted(recipient));
-    api.post(SKEP + "/backup/saved", "{}");
+    api.post(SKEP + "/backup/saved");
     for (String path :
         List.of(
             "key",
