@@ -235,7 +235,8 @@ final class EditedHistoryTest {
    * Earlier releases neither recorded nor signed these gaps; the archive has a kept event whole.
    */
   private static boolean isUnprovable(String edit, String kind) {
-    return edit.equals("blank") && kind.matches("event command-refused.*|kept (service|task).*");
+    return edit.equals("blank")
+        && kind.matches("event command-refused.*|kept (service|task|network).*");
   }
 
   private static String kind(String line) {
