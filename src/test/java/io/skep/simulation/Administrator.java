@@ -80,6 +80,11 @@ final class Administrator {
     commands.cluster(new ClusterCommand.FinishUpgrade(Release.CURRENT.format()), swarm.user());
   }
 
+  /** Chooses the defaults of the release with this format. */
+  void adoptDefaults(int format) {
+    commands.cluster(new ClusterCommand.AdoptDefaults(format), swarm.user());
+  }
+
   /** Gives a few commands about one subject; the swarm may go on between them. */
   void act() {
     chance

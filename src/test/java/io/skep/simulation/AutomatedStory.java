@@ -254,6 +254,7 @@ final class AutomatedStory {
       reach(Situation.UPGRADE_AFTER_AUTOMATION);
     }
     administrator.finishUpgrade();
+    administrator.adoptDefaults(1 + chance.below(Release.CURRENT.format()));
   }
 
   private void changeClock() {

@@ -104,7 +104,11 @@ public final class CarelessStory {
   private final Map<String, Specs> specs = new HashMap<>();
   private final Set<String> wasRemoved = new HashSet<>();
 
+  /** Whether the swarm is upgraded from 0.4.0 and keeps the defaults of that release. */
+  private final boolean keepsDefaults;
+
   private CarelessStory(long seed) {
+    keepsDefaults = seed % 12 == 8;
     swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
     disks = new HostDisks(swarm);
     ledger = new DataLedger(swarm, disks);
@@ -198,6 +202,11 @@ public final class CarelessStory {
     Set<TaskId> tasks = swarm.view().tasks().keySet();
     if (!swarm.view().allows(Feature.VOLUME_RECORDS)) {
       new Administrator(swarm).finishUpgrade();
+      if (keepsDefaults) {
+        KINDS.forEach(it -> ledger.mayHarm(it.name()));
+      } else {
+        new Administrator(swarm).adoptDefaults(Release.CURRENT.format());
+      }
       swarm.run(Duration.ofSeconds(3));
       Laws.hold(
           "an upgrade gives each volume its ID, and replaces no task",

@@ -7,6 +7,7 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.task.Task;
+import io.skep.model.Default;
 import io.skep.model.TaskId;
 import io.skep.model.data.SlotUse;
 import io.skep.model.inventory.VolumeSurvey;
@@ -105,6 +106,7 @@ final class DataLedger {
                 Laws.hold(
                     ONE_WRITER,
                     stored.isEmpty()
+                        || !swarm.view().has(Default.ONE_WRITER)
                         || writers(disk, volume(task))
                                 .filter(name -> !name.startsWith(UNGATED))
                                 .count()
@@ -189,6 +191,9 @@ final class DataLedger {
 
   /** Holds a prune against the rows of existing services that no other volume has. */
   void pruned(Set<Long> lost) {
+    if (!swarm.view().has(Default.SPARED_VOLUMES)) {
+      return;
+    }
     Set<Long> last = new HashSet<>(lost);
     disks
         .all()
