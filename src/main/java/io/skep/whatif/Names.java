@@ -9,6 +9,7 @@ import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The names of services and nodes, also of those that have been removed since. */
 final class Names {
@@ -18,7 +19,8 @@ final class Names {
   void learn(SwarmView view) {
     DisplayNames names = new DisplayNames(view);
     view.services().keySet().forEach(id -> services.put(id, names.service(id)));
-    view.nodes().keySet().forEach(id -> nodes.put(id, names.node(id)));
+    Function<NodeId, String> hostnames = names.nodes();
+    view.nodes().keySet().forEach(id -> nodes.put(id, hostnames.apply(id)));
   }
 
   void learn(SwarmView after, LoggedEvent event) {
