@@ -1,6 +1,7 @@
 package io.skep.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.testbed.EngineHost;
@@ -54,6 +55,25 @@ final class DockerContextTest {
           .isEqualTo("in\n");
       on(host, client + "context create far --docker host=ssh://127.0.0.1").orThrow();
       assertThat(on(host, client + "--context far node ls").orThrow()).contains("Leader");
+    }
+  }
+
+  @Test
+  void withTheDefaultsOf030ACommandStaysWithItsDaemonWhileThatIsDown() {
+    try (EngineHost host = EngineHost.start("old")) {
+      SkepDaemon daemon = SkepDaemon.start(host);
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      on(host, "ln -s " + Path.of(daemon.uri().getPath()).getParent() + " /run/skep").orThrow();
+      on(host, "docker context create far --docker host=unix:///run/far.sock").orThrow();
+      on(host, "docker context use far").orThrow();
+      String command = "SKEP_NO_BUILD=1 " + Path.of("skep").toAbsolutePath() + " log";
+      assertThat(on(host, command).err()).contains("/run/far.sock");
+
+      daemon.skep("upgrade", "defaults", "--of", "0.3.0", "--yes").orThrow();
+      await().atMost(Duration.ofMinutes(2)).until(() -> on(host, command).exit() == 0);
+      daemon.stop();
+
+      assertThat(on(host, command).err()).contains("/run/skep/skep.sock").doesNotContain("far");
     }
   }
 
