@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.model.Default;
+import io.skep.model.Release;
+import io.skep.node.StoredDefaults;
 import io.skep.testbed.CassandraHost;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -134,7 +136,9 @@ public final class Upgrade {
     try (ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor()) {
       var _ = client.scheduleWithFixedDelay(this::write, 0, 200, TimeUnit.MILLISECONDS);
       if (!isFirst) {
-        roll("upgraded", null, WORKER, 0, 1, 2);
+        roll("upgraded", null, WORKER);
+        awaitWorkersDefaults(previous);
+        roll("upgraded", null, 0, 1, 2);
       }
       useNewFeatures(isFirst);
       roll("back", previous, WORKER, 0, 1, 2);
@@ -267,6 +271,17 @@ public final class Upgrade {
           "%s is %s; %d writes so far%n", swarm.host(node).name(), words, acknowledged.size());
       requireSameContainers();
     }
+  }
+
+  /** An upgraded worker has the defaults of a leader that is too old to name them. */
+  private void awaitWorkersDefaults(Path previous) {
+    String version = Ran.of(SOON, List.of(previous.toString(), "--version")).orThrow();
+    int expected =
+        (version.contains(Release.FOURTH.version()) ? Release.FOURTH : Release.THIRD).format();
+    Path directory = swarm.daemon(WORKER).dataFolder().resolve("swarm");
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(new StoredDefaults(directory).get()).isEqualTo(expected));
   }
 
   private void requireSameContainers() {
