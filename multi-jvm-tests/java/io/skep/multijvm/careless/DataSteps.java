@@ -146,8 +146,10 @@ final class DataSteps {
   private static void returnToOlderCopy(Round round, Step step) {
     String to = step.argument(0).equals("any") ? "" : " --to " + round.host(step);
     List<Container> before = round.status().taskContainers();
-    if (round.skep("data return --yes " + SLOT + to).exit() == 0) {
-      round.laws.allowOlderCopy();
+    List<Copy> named = to.isEmpty() ? List.of() : round.host(step).copies();
+    Ran ran = round.skep("data return --yes " + SLOT + to);
+    if (ran.exit() == 0) {
+      round.laws.allowOlderCopy(ran.out().contains("no record of a copy") ? named : List.of());
       Waits.until(
           "the task has left its copy",
           () -> round.swarm.databases().stream().noneMatch(before::contains));

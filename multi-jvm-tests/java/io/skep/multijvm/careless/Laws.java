@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -96,8 +97,13 @@ final class Laws {
     losses++;
   }
 
-  /** The database may lack rows when it next runs, but it must not be a new one. */
-  void allowOlderCopy() {
+  /**
+   * The database may lack rows when it next runs, but it must not be a new one.
+   *
+   * @param foreign copies that the service has not used, and that the operator was warned of
+   */
+  void allowOlderCopy(List<Copy> foreign) {
+    foreign.forEach(copy -> knownDatabases.add(copy.database()));
     allowLoss();
     olderCopyAskedFor = true;
   }

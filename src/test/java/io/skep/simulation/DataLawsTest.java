@@ -333,6 +333,22 @@ final class DataLawsTest extends LawBench {
   }
 
   @Test
+  void aReturnToAVolumeWithoutARecordSaysSo() {
+    start(DB.mounting(DATA));
+    reportFiles();
+    assertThat(effectsOfReturn(other)).anyMatch(it -> it.contains("no record of a copy on n2"));
+    swarm.availability(home, "drain");
+    runsOn(other);
+    swarm.availability(home, "active");
+    assertThat(effectsOfReturn(home)).isNotEmpty().noneMatch(it -> it.contains("no record"));
+  }
+
+  private List<String> effectsOfReturn(NodeId node) {
+    LocalData data = new LocalData(swarm.view());
+    return new DataRepairs(data, data.service("db").orElseThrow()).goBack(1L, node).effects();
+  }
+
+  @Test
   void theOfferOfAReturnSaysWhatPreventsIt() {
     start(DB.mounting(DATA));
     reportFiles();

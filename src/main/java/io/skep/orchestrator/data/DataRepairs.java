@@ -257,6 +257,13 @@ public record DataRepairs(LocalData data, Service service) {
                 latest.values().stream()
                     .map(it -> "volume " + it.name())
                     .collect(Collectors.joining(" and "))));
+    if (copies.isEmpty()
+        && latest.values().stream()
+            .anyMatch(it -> !it.content().movedTo().equals(host.hostname()))) {
+      effects.add(
+          "Skep has no record of a copy on %s, so the files there may be those of another program."
+              .formatted(host.hostname()));
+    }
     for (VolumeRecord record : current) {
       if (!record.state().isLost()
           && (latest.containsKey(record.name()) || !data.node(record.host()).equals(node))) {
