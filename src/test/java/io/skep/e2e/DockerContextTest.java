@@ -63,14 +63,18 @@ final class DockerContextTest {
     try (EngineHost host = EngineHost.start("old")) {
       SkepDaemon daemon = SkepDaemon.start(host);
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
-      on(host, "ln -s " + Path.of(daemon.uri().getPath()).getParent() + " /run/skep").orThrow();
+      Path files = Path.of(daemon.uri().getPath()).getParent();
+      on(host, "mkdir -p /run/skep; ln -s %s/skep.sock %1$s/no-contexts /run/skep".formatted(files))
+          .orThrow();
       on(host, "docker context create far --docker host=unix:///run/far.sock").orThrow();
       on(host, "docker context use far").orThrow();
       String command = "SKEP_NO_BUILD=1 " + Path.of("skep").toAbsolutePath() + " log";
       assertThat(on(host, command).err()).contains("/run/far.sock");
 
       daemon.skep("upgrade", "defaults", "--of", "0.3.0", "--yes").orThrow();
-      await().atMost(Duration.ofMinutes(2)).until(() -> on(host, command).exit() == 0);
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(() -> assertThat(on(host, command).err()).isEmpty());
       daemon.stop();
 
       assertThat(on(host, command).err()).contains("/run/skep/skep.sock").doesNotContain("far");
