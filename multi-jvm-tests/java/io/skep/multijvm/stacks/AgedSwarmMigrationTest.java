@@ -62,7 +62,8 @@ final class AgedSwarmMigrationTest {
     ONE_CRASHED,
     ONE_COMPLETED,
     ONE_CRASHED_TWICE,
-    ALL_COMPLETED
+    ALL_COMPLETED,
+    ALL_CRASHED_TWICE
   }
 
   private final Random random = new Random(SEED);
@@ -130,6 +131,14 @@ final class AgedSwarmMigrationTest {
           "echo >>/runs/job-runs");
     }
     create("long-job", "--mode=replicated-job");
+    // Whether Docker Swarm starts an ended service again depends on its mode and its policy.
+    for (String mode : List.of("global", "replicated")) {
+      for (Past past : List.of(Past.ALL_COMPLETED, Past.ALL_CRASHED_TWICE)) {
+        String name = (mode + "-" + past).toLowerCase(Locale.ROOT);
+        create(name, "--mode=%s --restart-condition=%s".formatted(mode, POLICIES.getLast()));
+        pasts.put(name, past);
+      }
+    }
     steady();
     Threads.each(pasts.keySet(), name -> live(name, pasts.get(name)));
     steady();
@@ -168,10 +177,10 @@ final class AgedSwarmMigrationTest {
       case ROLLED_BACK -> update(name, broken + "--update-failure-action=rollback ");
       case ONE_CRASHED -> end(name, 1, 1);
       case ONE_COMPLETED -> end(name, 1, 0);
-      case ONE_CRASHED_TWICE -> {
+      case ONE_CRASHED_TWICE, ALL_CRASHED_TWICE -> {
         end(name, 9, 1);
         steady();
-        end(name, 1, 1);
+        end(name, past == Past.ONE_CRASHED_TWICE ? 1 : 9, 1);
       }
       case ALL_COMPLETED -> end(name, 9, 0);
     }

@@ -71,7 +71,8 @@ public record ReturnPlan(
 
   /**
    * Returns the other services that Docker Swarm would not start as they were, as their restart
-   * policy counts the stop of the move, or forgets their attempts. Each has its live slots.
+   * policy counts the stop of the move, or forgets their attempts. Each has its live slots. A
+   * global service that has ended is left alone, as any update would start it.
    */
   public SortedMap<String, Long> renewed(Inventory saved, Inventory docker) {
     SortedMap<String, Long> slots = new TreeMap<>();
@@ -85,7 +86,9 @@ public record ReturnPlan(
                   && present.id().equals(service.id())
                   && !replicas.containsKey(name)
                   && !service.spec().runsToCompletion()
-                  && (policy.attemptLimit() > 0 || (service.mayEnd() && !service.hasEnded()))) {
+                  && (service.hasEnded()
+                      ? policy.attemptLimit() > 0 && !service.spec().isGlobal()
+                      : service.mayEnd())) {
                 slots.put(name, service.liveSlots());
               }
             });

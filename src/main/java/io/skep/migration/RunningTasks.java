@@ -3,6 +3,7 @@ package io.skep.migration;
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Placement;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskSpec;
 import java.util.Collections;
 import java.util.List;
@@ -45,12 +46,12 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
     boolean hasEndedOnANode =
         service.spec().isGlobal()
             && service.mayEnd()
-            && !service.hasEnded()
             && usable()
                 .anyMatch(
                     node ->
-                        service.tasks().stream()
-                            .noneMatch(it -> it.isLive() && it.node().equals(node.id())));
+                        service.hasEnded()
+                            ? hasUsedItsAttempts(node)
+                            : tasksOn(node).noneMatch(Inventory.Task::isLive));
     boolean needsNumbers =
         service.hasEndedInPart()
             && (!slots.sources().isEmpty() || service.spec().toString().contains(".Task.Slot"));
@@ -59,6 +60,20 @@ record RunningTasks(Inventory source, String name, Inventory.Service service) {
             "has tasks that have ended and would run again; start them with 'docker service update --force %s', or remove the service"
                 .formatted(name))
         : Optional.empty();
+  }
+
+  /** Docker Swarm counts attempts in memory, so it would start such a task after the way back. */
+  private boolean hasUsedItsAttempts(Inventory.Node node) {
+    RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
+    return policy.attemptLimit() > 0
+        && !policy.neverRestarts()
+        && tasksOn(node)
+            .limit(1)
+            .anyMatch(last -> policy.alwaysRestarts() || !last.state().equals("complete"));
+  }
+
+  private Stream<Inventory.Task> tasksOn(Inventory.Node node) {
+    return service.tasks().stream().filter(task -> task.node().equals(node.id()));
   }
 
   /** Judges tasks that run where none could start now, as on a paused node. */

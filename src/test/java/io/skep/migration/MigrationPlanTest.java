@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What would be lost is refused before anything stops, and the way back finds the data. */
 final class MigrationPlanTest {
@@ -60,6 +62,32 @@ final class MigrationPlanTest {
     assertThat(old.copy("seed").replicas()).contains(0L);
     assertThat(old.copy("busy").replicas()).contains(1L);
     assertThat(plan().warnings()).singleElement().asString().endsWith("runs one: prune");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "none, 1, failed, false",
+    "on-failure, 0, complete, false",
+    "on-failure, 1, complete, false",
+    "on-failure, 1, failed, true",
+    "any, 1, complete, true"
+  })
+  void aGlobalServiceThatHasEndedStaysSoOrIsRefused(
+      String condition, int attempts, String end, boolean isRefused) {
+    old.addWith(
+        "once",
+        "app",
+        "",
+        "{'Mode':{'Global':{}},'TaskTemplate':{'RestartPolicy':{'Condition':'%s','MaxAttempts':%d}}}"
+            .formatted(condition, attempts),
+        "0@w1:" + end,
+        "0@w1:failed");
+    assertThat(plan().refusals())
+        .hasSize(isRefused ? 1 : 0)
+        .allMatch(it -> it.contains("would run again"));
+    assertThat(
+            ReturnPlan.of(old.source, WHOLE, old.source, Map.of()).renewed(old.source, old.source))
+        .isEmpty();
   }
 
   @Test
