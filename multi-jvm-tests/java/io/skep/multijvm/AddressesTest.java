@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
 import io.skep.testbed.Advice;
@@ -11,7 +11,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class AddressesTest {
-  private static final Duration SOON = Duration.ofSeconds(120);
   private static final List<String> NODES = List.of("m1", "m2", "m3", "w1");
 
   private static final Map<String, String> ADDRESSES = new TreeMap<>();
@@ -91,11 +89,7 @@ final class AddressesTest {
   }
 
   private static void soon(ThrowingRunnable assertion) {
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .ignoreExceptions()
-        .untilAsserted(assertion);
+    await().ignoreExceptions().untilAsserted(assertion);
   }
 
   /** Every node is ready at its host's address, and the mesh leads to the task on each. */
@@ -156,7 +150,7 @@ final class AddressesTest {
       Path original = Path.of(host("w1").host().root() + host("w1").state().toString());
       Path target = Path.of(copy.host().root() + copy.state().toString());
       // The original runs, so cp may miss a temporary file.
-      Ran copied = Ran.of(SOON, List.of("cp", "-a", original + "/swarm", target.toString()));
+      Ran copied = Ran.of(List.of("cp", "-a", original + "/swarm", target.toString()));
       assertThat(copied.err().lines()).allMatch(line -> line.endsWith("No such file or directory"));
       assertThat(target.resolve("swarm/state.json")).as(copied.err()).exists();
       copy.start();

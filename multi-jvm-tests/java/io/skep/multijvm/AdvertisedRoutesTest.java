@@ -1,13 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class AdvertisedRoutesTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   /** Advertises on its own only at its start, and after ten minutes. */
   private static final String ROUTER =
@@ -36,16 +34,14 @@ final class AdvertisedRoutesTest {
       "cd /proc/sys/net/ipv6/conf; grep . all/forwarding eth0/forwarding eth0/accept_ra";
 
   private static void awaitRoute(HostSwarm swarm) {
-    await()
-        .atMost(SOON)
-        .until(() -> swarm.run(0, "ip -6 route show default").out().contains("proto ra"));
+    await().until(() -> swarm.run(0, "ip -6 route show default").out().contains("proto ra"));
   }
 
   @Test
   void theRouteOutlastsARebootAndLeavingRestoresTheHost() {
     try (HostSwarm swarm = HostSwarm.start("ra", 1);
         EngineHost router = EngineHost.start("router", swarm.lan(), "", 0)) {
-      assertThat(Ran.of(SOON, router.inside(List.of("sh", "-ec", ROUTER))).err()).isEmpty();
+      assertThat(Ran.of(router.inside(List.of("sh", "-ec", ROUTER))).err()).isEmpty();
       awaitRoute(swarm);
       String before = swarm.run(0, SETTINGS).out();
       String policy = swarm.run(0, "ip6tables -S FORWARD | head -1").out();
@@ -60,13 +56,11 @@ final class AdvertisedRoutesTest {
       swarm.host(0).powerOff();
       swarm.host(0).powerOn();
       swarm.daemon(0).restart();
-      await().atMost(SOON).until(() -> swarm.run(0, SETTINGS).out().contains("accept_ra:2"));
+      await().until(() -> swarm.run(0, SETTINGS).out().contains("accept_ra:2"));
       awaitRoute(swarm);
 
       swarm.docker(0).ok("swarm", "leave", "--force");
-      await()
-          .atMost(SOON)
-          .untilAsserted(() -> assertThat(swarm.run(0, SETTINGS).out()).isEqualTo(before));
+      await().untilAsserted(() -> assertThat(swarm.run(0, SETTINGS).out()).isEqualTo(before));
       awaitRoute(swarm);
     }
   }

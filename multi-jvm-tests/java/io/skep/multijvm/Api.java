@@ -2,6 +2,8 @@ package io.skep.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.testbed.Diagnostics;
+import io.skep.testbed.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -34,6 +36,10 @@ public record Api(URI host, Duration limit) {
   private static final String VERSION = "/v1.41";
   private static final ScheduledExecutorService CLOCK =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+
+  public Api(URI host) {
+    this(host, Wait.TIMEOUT);
+  }
 
   /** Nobody took the request, so it cannot have had an effect. */
   static final class NotSent extends IOException {
@@ -85,7 +91,7 @@ public record Api(URI host, Duration limit) {
         connect(channel);
         write(channel, ByteBuffer.wrap(head.getBytes(StandardCharsets.US_ASCII)));
         write(channel, ByteBuffer.wrap(content));
-        return parse(readAll(channel));
+        return Diagnostics.answer(parse(readAll(channel)));
       } finally {
         end.cancel(false);
       }

@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
@@ -7,13 +8,11 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -40,7 +39,6 @@ final class CassandraFailoverTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_101L);
 
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final Map<Fault, List<Result>> RESULTS = new EnumMap<>(Fault.class);
   private static Swarm swarm;
   private static Rounds rounds;
@@ -109,19 +107,14 @@ final class CassandraFailoverTest {
     swarm.docker(leader).ok("swarm", "update", "--autolock=true");
     String key = swarm.docker(leader).ok("swarm", "unlock-key", "-q");
     // Followers hear of it by tag, a moment later; one that stops before that starts unlocked.
-    Awaitility.await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(100))
-        .ignoreException(IOException.class)
-        .until(() -> locks(follower));
+    await().ignoreException(IOException.class).until(() -> locks(follower));
     follower.stop();
     swarm.docker(leader).ok("config", "create", "while-locked", "/etc/hostname");
     follower.start();
     assertThat(swarm.docker(follower).run("node", "ls").err()).contains("Swarm is encrypted");
     unlock(follower, key);
     awaitShown(leader, follower, Node::isWell);
-    Awaitility.await()
-        .atMost(SOON)
+    await()
         .until(() -> swarm.docker(follower).run("config", "inspect", "while-locked").exit() == 0);
     swarm.docker(leader).ok("swarm", "update", "--autolock=false");
   }
@@ -142,8 +135,7 @@ final class CassandraFailoverTest {
     lost.forEach(each -> awaitShown(last, each, node -> !node.isManager()));
     last.stop();
     last.start();
-    Awaitility.await()
-        .atMost(SOON)
+    await()
         .until(
             () ->
                 swarm.docker(last).run("config", "create", "after-it", "/etc/hostname").exit()
@@ -151,9 +143,7 @@ final class CassandraFailoverTest {
   }
 
   private static void awaitShown(Member asked, Member shown, Predicate<Node> as) {
-    Awaitility.await(shown.name() + " as shown by " + asked.name())
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(200))
+    await(shown.name() + " as shown by " + asked.name())
         .ignoreException(IOException.class)
         .until(() -> swarm.node(asked, shown.name()).filter(as).isPresent());
   }
@@ -167,6 +157,6 @@ final class CassandraFailoverTest {
     Path file = Files.writeString(member.state().resolveSibling("key"), key + "\n");
     ProcessBuilder unlock =
         swarm.docker(member).prepare("swarm", "unlock").redirectInput(file.toFile());
-    Ran.of(SOON, unlock).orThrow();
+    Ran.of(unlock).orThrow();
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.EngineTest;
@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -52,16 +51,12 @@ final class ComposeMoveTest {
       String id = swarm.host(host).docker().ok("create", "busybox", "true").strip();
       swarm.host(host).docker().ok("commit", "--change", "VOLUME /d", id, "database");
     }
-    soon().until(() -> swarm.docker(1).run("node", "ls").out().split("Reachable", -1).length == 3);
+    await().until(() -> swarm.docker(1).run("node", "ls").out().split("Reachable", -1).length == 3);
   }
 
   @AfterAll
   static void stop() {
     swarm.close();
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1));
   }
 
   private static Path write(String stack, String text) throws IOException {
@@ -90,11 +85,11 @@ final class ComposeMoveTest {
             "up",
             "-d");
     up.environment().put("DOCKER_HOST", socket.toString());
-    return Ran.of(Duration.ofMinutes(2), up);
+    return Ran.of(up);
   }
 
   private static void assertNotes(int host, String container, String expected) {
-    soon()
+    await()
         .untilAsserted(
             () ->
                 assertThat(
@@ -115,7 +110,7 @@ final class ComposeMoveTest {
     String blocked = deploy(file, "--json", "shop").out();
     swarm.daemon(0).kill9();
     assertThat(LocalDaemon.json(blocked).path("blockedBy").asText()).isNotEmpty();
-    soon().until(() -> skep("deployment", "watch", "shop").exit() == 0);
+    await().until(() -> skep("deployment", "watch", "shop").exit() == 0);
     swarm.daemon(0).restart();
     assertNotes(2, "shop_db.1", "open close open");
 

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Browser;
 import io.skep.testbed.DockerCli;
@@ -11,7 +11,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,6 @@ import org.openqa.selenium.Keys;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class ConsoleTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static HostSwarm swarm;
   private static DockerCli docker;
 
@@ -49,16 +47,12 @@ final class ConsoleTest {
             "skep.raft-journal.election-timeout = 2s");
     swarm.docker(0).ok("node", "promote", "node1");
     docker = swarm.docker(1);
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> docker.run("node", "ls").out().contains("Reachable"));
+    await().until(() -> docker.run("node", "ls").out().contains("Reachable"));
     service(
         "web --constraint node.role==worker --reserve-cpu 0.5 --label team=a",
         "while :; do echo GET /cart 200; sleep 1; done");
     service("agent --mode global", "sleep 9999");
     await()
-        .atMost(SOON)
         .until(
             () ->
                 docker
@@ -106,7 +100,6 @@ final class ConsoleTest {
   void aSlotThatWaitsForItsRestartHasTheLogOfItsLastRun() {
     service("crash --restart-delay 1h", "echo no database; exit 1");
     await()
-        .atMost(SOON)
         .until(
             () ->
                 docker
@@ -120,7 +113,7 @@ final class ConsoleTest {
   @Test
   void nobodyWaitsForTheContainerOfARemovedServiceOnAnotherNode() {
     service("slow --constraint node.role==worker --stop-grace-period 1m", "sleep 9999");
-    await().atMost(SOON).until(() -> docker.run("top", "slow.1").exit() == 0);
+    await().until(() -> docker.run("top", "slow.1").exit() == 0);
     String id = swarm.host(2).docker().ok("ps", "-qf", "name=slow");
     docker.ok("service", "rm", "slow");
     assertThat(docker.run("wait", id).err()).contains("No such container");
@@ -138,7 +131,6 @@ final class ConsoleTest {
     String objects = "{{json .Labels}} {{len .Containers}} {{len .Peers}} ";
     String plain = "{{range (index .Services \"\").Tasks}}{{.Name}}{{end}}";
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(docker.ok("network", "inspect", "-v", "-f", objects + plain, "shown"))
@@ -195,10 +187,7 @@ final class ConsoleTest {
             + " -l @max=2 -l @cpu=2 -l @memory=500 -l @cooldown=1s"
                 .replace("@", "io.skep.autoscale."),
         "while :; do :; done");
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> docker.ok("service", "ls", "-f", "name=busy").contains("/2"));
+    await().until(() -> docker.ok("service", "ls", "-f", "name=busy").contains("/2"));
     assertThat(skep("log --principal autoscaler")).contains("replicas 1 -> 2", "cpu is");
     docker.ok("service", "rm", "busy");
   }
@@ -270,7 +259,6 @@ final class ConsoleTest {
     browser.see("#terminal", "42x");
     browser.click("aside button");
     await()
-        .atMost(SOON)
         .until(() -> docker.lines("top", "web.1").stream().noneMatch(line -> line.endsWith(" sh")));
   }
 
@@ -289,7 +277,6 @@ final class ConsoleTest {
   /** Runs a script on the first host, with the socket of the second. */
   private static Ran shell(String script) {
     return Ran.of(
-        SOON,
         swarm
             .host(0)
             .inside(

@@ -7,8 +7,8 @@ import io.skep.multijvm.laws.History.Running;
 import io.skep.multijvm.laws.Law;
 import io.skep.multijvm.laws.Read;
 import io.skep.multijvm.laws.Violation;
+import io.skep.testbed.Wait;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Whether the swarm is as it should be while nobody writes and nothing is broken. */
@@ -32,11 +31,9 @@ final class Convergence {
   }
 
   /** Waits until everything is in order; says what is not where that takes too long. */
-  Optional<Violation> await(Duration limit) {
+  Optional<Violation> await() {
     try {
-      Awaitility.await()
-          .atMost(limit)
-          .pollInterval(Duration.ofMillis(300))
+      Wait.await()
           .until(
               () -> {
                 String now = lack();
@@ -46,7 +43,7 @@ final class Convergence {
       return Optional.empty();
     } catch (ConditionTimeoutException e) {
       return Optional.of(
-          new Violation(Law.THE_SWARM_CONVERGES, "not after " + limit + ": " + lack));
+          new Violation(Law.THE_SWARM_CONVERGES, "not after " + Wait.TIMEOUT + ": " + lack));
     }
   }
 

@@ -1,18 +1,16 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,8 +33,6 @@ final class DataMoveTest {
       touch /d/rows; n=$(wc -l </d/rows)
       while :; do n=$((n + 1)); echo $n >>/d/rows; echo $n; sleep 0.1; done
       """;
-
-  private static final Duration LONG = Duration.ofMinutes(6);
 
   private static HostSwarm swarm;
   private int from;
@@ -74,7 +70,7 @@ final class DataMoveTest {
 
   @BeforeEach
   void find() {
-    soon()
+    await()
         .until(
             () ->
                 swarm
@@ -84,15 +80,11 @@ final class DataMoveTest {
     swarm.docker(0).ok("node", "update", "--availability=active", "carry1");
     swarm.docker(0).ok("node", "update", "--availability=active", "carry2");
     from =
-        soon()
+        await()
             .until(() -> running(1).isEmpty() ? running(2).isEmpty() ? 0 : 2 : 1, host -> host > 0);
     to = 3 - from;
-    soon().until(() -> !inTask(from, "cat /d/rows; true").isBlank());
+    await().until(() -> !inTask(from, "cat /d/rows; true").isBlank());
     hash = inTask(from, "sha256sum /d/big");
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(LONG).pollInterval(Duration.ofMillis(300));
   }
 
   private static String running(int host) {
@@ -108,15 +100,12 @@ final class DataMoveTest {
   }
 
   private void drainUntilMidCopy() {
-    swarm
-        .daemon(0)
-        .skep(LONG, "drain", "--move-data", "--yes", "--detach", "carry" + from)
-        .orThrow();
-    soon().until(() -> move().at("/progress/bytes").asLong() > 5_000_000);
+    swarm.daemon(0).skep("drain", "--move-data", "--yes", "--detach", "carry" + from).orThrow();
+    await().until(() -> move().at("/progress/bytes").asLong() > 5_000_000);
   }
 
   private void hasMovedWhole(String container) {
-    swarm.daemon(0).skep(LONG, "data", "watch", "db").orThrow();
+    swarm.daemon(0).skep("data", "watch", "db").orThrow();
     long written =
         Long.parseLong(swarm.host(from).docker().ok("logs", "--tail=1", container).strip());
     List<Long> rows = inTask(to, "cat /d/rows").lines().map(Long::valueOf).toList();
@@ -154,9 +143,9 @@ final class DataMoveTest {
     killed.restart();
 
     // A node that is down for long enough ends the move; the same command then begins it again.
-    if (swarm.daemon(0).skep(LONG, "data", "watch", "db").exit() != 0) {
+    if (swarm.daemon(0).skep("data", "watch", "db").exit() != 0) {
       assertThat(move().path("problem").asText()).endsWith("is down");
-      soon().until(() -> move().path("phase").asText().equals("failed"));
+      await().until(() -> move().path("phase").asText().equals("failed"));
       find();
       container = running(from);
       drainUntilMidCopy();
@@ -167,12 +156,12 @@ final class DataMoveTest {
   /** A backup script on the old host, or on a manager, made an empty archive and exited with 0. */
   @Test
   void aScriptGetsNoEmptyVolumeInPlaceOfOneThatIsElsewhere() {
-    swarm.daemon(0).skep(LONG, "data", "move", "--yes", "db").orThrow();
+    swarm.daemon(0).skep("data", "move", "--yes", "db").orThrow();
     assertThat(swarm.docker(0).run("run --rm -v data:/d:ro busybox ls /d".split(" ")).err())
         .contains("volume data of db is on carry" + to);
     assertThat(swarm.docker(0).run("run --rm -v data:/d busybox ls /d".split(" ")).err())
         .contains("WARNING: volume data of db is on carry" + to);
-    soon()
+    await()
         .untilAsserted(
             () ->
                 assertThat(
@@ -191,13 +180,13 @@ final class DataMoveTest {
     drainUntilMidCopy();
 
     swarm.host(to).powerOff();
-    Ran watched = swarm.daemon(0).skep(LONG, "data", "watch", "db");
+    Ran watched = swarm.daemon(0).skep("data", "watch", "db");
     swarm.host(to).powerOn();
     swarm.daemon(to).restart();
 
     assertThat(watched.err()).contains("are still on carry" + from, "was not drained");
     assertThat(running(from)).isEqualTo(container);
-    soon().until(() -> move().path("phase").asText().equals("failed"));
+    await().until(() -> move().path("phase").asText().equals("failed"));
     assertThat(swarm.host(to).docker().ok("volume", "ls", "-q")).doesNotContain("skep-incoming");
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
@@ -30,7 +31,7 @@ final class DemotionTest {
   }
 
   private static void awaitFourManagers() {
-    NetworkRound.awaitAsserted(
+    eventually(
         () ->
             assertThat(
                     swarm

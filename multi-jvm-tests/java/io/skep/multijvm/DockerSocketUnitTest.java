@@ -1,13 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Lan;
 import io.skep.testbed.SystemdHost;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -101,10 +100,7 @@ final class DockerSocketUnitTest {
 
   private void soonSees(String container, String who) {
     String script = "docker exec %s /bin/sh -c \"%s\"".formatted(container, WHO);
-    await(container)
-        .atMost(Duration.ofMinutes(2))
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(() -> assertThat(host.run(script).out().lines()).contains(who));
+    await(container).untilAsserted(() -> assertThat(host.run(script).out().lines()).contains(who));
   }
 
   private void assertSkeps(String after) {

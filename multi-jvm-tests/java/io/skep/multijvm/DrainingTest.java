@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("exhaustive")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class DrainingTest {
-  private static final Duration SOON = Duration.ofMinutes(2);
 
   /** Answers a request only when the file /go exists. */
   private static final String SERVER =
@@ -70,11 +68,7 @@ final class DrainingTest {
   void removeService() {
     docker("service rm web");
     docker("node update --availability active drain1");
-    soon().until(() -> containers().isEmpty());
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(SOON).pollInterval(Duration.ofSeconds(1));
+    await().until(() -> containers().isEmpty());
   }
 
   private static String docker(String command) {
@@ -105,7 +99,7 @@ final class DrainingTest {
   private List<Container> busy() {
     List<Container> all = containers();
     assertThat(all).isNotEmpty();
-    soon()
+    await()
         .until(
             () -> {
               for (EngineHost host : swarm.hosts()) {
@@ -119,7 +113,7 @@ final class DrainingTest {
   }
 
   private static void awaitReplaced(List<Container> old, int count) {
-    soon()
+    await()
         .untilAsserted(
             () -> assertThat(containers()).hasSize(count).doesNotContainAnyElementsOf(old));
   }
@@ -155,7 +149,7 @@ final class DrainingTest {
     List<Container> old = busy("-p 9000:80");
     docker("node update --availability active drain0");
     docker("node update --availability drain drain1");
-    soon().until(() -> !old.containsAll(containers()));
+    await().until(() -> !old.containsAll(containers()));
   }
 
   @ParameterizedTest
@@ -163,8 +157,8 @@ final class DrainingTest {
   void whileAnotherTaskServesLongRequestsAreAnswered(String options) throws IOException {
     List<Container> old = busy("-p 9000:80 " + options);
     docker("service update -d --force web");
-    soon().until(() -> !docker("service ps -q -f desired-state=shutdown web").isEmpty());
-    soon().during(Duration.ofSeconds(6)).until(() -> containers().containsAll(old));
+    await().until(() -> !docker("service ps -q -f desired-state=shutdown web").isEmpty());
+    await().during(Duration.ofSeconds(6)).until(() -> containers().containsAll(old));
     old.forEach(each -> each.engine().run("exec", each.id(), "touch", "/go"));
     awaitReplaced(old, old.size());
     for (Process client : clients) {

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +19,6 @@ import org.assertj.core.api.SoftAssertions;
  * The application of {@code deploy/example/notes} on three hosts, with clients that count losses.
  */
 final class ExampleApplication {
-  static final Duration LIMIT = Duration.ofMinutes(10);
   private static final Path EXAMPLE = Path.of("deploy/example/notes").toAbsolutePath();
 
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -44,12 +42,11 @@ final class ExampleApplication {
    */
   static ExampleApplication start(Swarm swarm, Path files, Member client) {
     ExampleApplication notes = new ExampleApplication(swarm, files, client);
-    Ran.of(LIMIT, List.of("cp", "-r", EXAMPLE + "/.", files.toString())).orThrow();
+    Ran.of(List.of("cp", "-r", EXAMPLE + "/.", files.toString())).orThrow();
     swarm.members().forEach(member -> ExampleStack.prepare(member, Path.of("target/example")));
     swarm.docker(client).ok("node", "update", "--label-add", "disk=db", client.name());
     notes.deploy(1, "first").orThrow();
     await()
-        .atMost(LIMIT)
         .until(
             () ->
                 notes.pages("").stream()
@@ -146,7 +143,7 @@ final class ExampleApplication {
   }
 
   Ran skep(String... arguments) {
-    Ran ran = ((SkepMember) client).daemon().skep(LIMIT, arguments);
+    Ran ran = ((SkepMember) client).daemon().skep(arguments);
     System.out.println(ran);
     return ran;
   }

@@ -1,6 +1,9 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.DockerCli;
+import io.skep.testbed.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 
 /** Clients that open pages all the time, on a host that stays up, until it is closed. */
 final class ExampleLoad {
@@ -39,8 +41,7 @@ final class ExampleLoad {
               .redirectInput(input)
               .redirectErrorStream(true)
               .start();
-      Awaitility.await("the clients")
-          .atMost(ExampleStack.LIMIT)
+      await("the clients")
           .until(() -> !engine.ok("ps", "-q", "--filter", "name=" + NAME).isEmpty());
       return new ExampleLoad(engine, client);
     } catch (IOException e) {
@@ -53,7 +54,7 @@ final class ExampleLoad {
     engine.ok("kill", "--signal", "INT", NAME);
     try {
       String said = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      client.waitFor(ExampleStack.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      client.waitFor(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       return said.strip();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

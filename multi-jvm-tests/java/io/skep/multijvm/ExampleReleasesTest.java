@@ -1,11 +1,10 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 final class ExampleReleasesTest {
-  private static final Duration LIMIT = ExampleApplication.LIMIT;
 
   @TempDir Path files;
   private Swarm swarm;
@@ -113,16 +111,11 @@ final class ExampleReleasesTest {
     CompletableFuture<Ran> deployment =
         CompletableFuture.supplyAsync(
             () -> notes.deploy(1, "failover"), Thread::startVirtualThread);
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> notes.front().contains("release 1"));
+    await().until(() -> notes.front().contains("release 1"));
     leader.kill();
     swarm.leader();
     leader.start();
     await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptions()
         .until(
             () ->
@@ -137,8 +130,6 @@ final class ExampleReleasesTest {
     assertThat(member.host().docker().ok("ps", "-q", "--filter", "name=notes_")).isEmpty();
     notes.docker().ok("node", "update", "--availability", "active", member.name());
     await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
         .until(
             () ->
                 notes.front().contains("200 OK")

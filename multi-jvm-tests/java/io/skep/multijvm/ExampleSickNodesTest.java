@@ -1,11 +1,10 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Standstill;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,8 +67,6 @@ final class ExampleSickNodesTest {
   private void awaitOnly(int release) {
     String format = "{{.Image}} {{.CurrentState}}";
     await()
-        .atMost(ExampleApplication.LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(notes.docker().lines("service", "ps", "--format", format, "notes_web"))

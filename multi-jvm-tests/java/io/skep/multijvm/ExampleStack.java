@@ -1,21 +1,20 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.core.ThrowingRunnable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Runs deploy/example/notes on three simulated hosts; 1: something did not work.")
 public final class ExampleStack implements Callable<Integer> {
-  static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Path EXAMPLE = Path.of("deploy/example/notes").toAbsolutePath();
   private static final String STACK = "notes";
   private static final int TARGETS = 9;
@@ -95,19 +93,15 @@ public final class ExampleStack implements Callable<Integer> {
     ProcessBuilder script =
         new ProcessBuilder("sh", EXAMPLE.resolve("images.sh").toString(), images.toString());
     script.environment().put("DOCKER_HOST", member.host().engineUri().toString());
-    Ran.of(LIMIT.multipliedBy(2), script).orThrow();
+    Ran.of(Wait.TIMEOUT.multipliedBy(2), script).orThrow();
   }
 
   private String docker(String... command) {
-    return new DockerCli(manager.api(), LIMIT).run(command).toString();
-  }
-
-  private static void soon(ThrowingRunnable check) {
-    Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(check);
+    return new DockerCli(manager.api()).run(command).toString();
   }
 
   private void awaitReplicas(String... others) {
-    soon(
+    eventually(
         () -> {
           List<String> all =
               swarm
@@ -147,10 +141,10 @@ public final class ExampleStack implements Callable<Integer> {
   }
 
   private String use() {
-    soon(() -> assertThat(fetch("-d written", page(manager, 8080))).matches("\\d+\n"));
+    eventually(() -> assertThat(fetch("-d written", page(manager, 8080))).matches("\\d+\n"));
     for (Member through : swarm.members().stream().filter(Member::isAlive).toList()) {
       for (int port : new int[] {8080, 8081}) {
-        soon(() -> assertThat(fetch("", page(through, port))).contains("written"));
+        eventually(() -> assertThat(fetch("", page(through, port))).contains("written"));
       }
     }
     return fetch("", page(manager, 8080)).lines().skip(2).findFirst().orElse("");
@@ -198,7 +192,7 @@ public final class ExampleStack implements Callable<Integer> {
   }
 
   private String observe() {
-    soon(
+    eventually(
         () -> {
           JsonNode targets = targets();
           assertThat(targets).hasSize(TARGETS);
@@ -257,7 +251,7 @@ public final class ExampleStack implements Callable<Integer> {
   private String lose() {
     ExampleLoad load = load();
     other.powerOff();
-    soon(() -> assertThat(docker("node", "ls")).contains("Down"));
+    eventually(() -> assertThat(docker("node", "ls")).contains("Down"));
     awaitReplicas("notes_haproxy 2/2");
     String during = load.stop();
     ExampleLoad after = load();
@@ -288,7 +282,7 @@ public final class ExampleStack implements Callable<Integer> {
         iptables -S | grep -E 'vxm|skep'
         """;
     for (Member member : swarm.members()) {
-      soon(
+      eventually(
           () -> {
             assertThat(
                     member

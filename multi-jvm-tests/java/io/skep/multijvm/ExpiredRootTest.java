@@ -1,8 +1,8 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Advice;
 import io.skep.testbed.EngineTest;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("multihost")
 @Tag("exhaustive")
 final class ExpiredRootTest {
-  private static final Duration SOON = Duration.ofMinutes(2);
 
   @Test
   void theAdvisedRotationBringsTheSwarmBack() {
@@ -32,10 +31,10 @@ final class ExpiredRootTest {
       clock.giveTo(manager.daemon());
       manager.start();
 
-      String health = await().atMost(SOON).until(() -> health(manager), it -> it.contains("root"));
+      String health = await().until(() -> health(manager), it -> it.contains("root"));
       swarm.docker(manager).ok(Advice.arguments(health, "docker swarm ca"));
 
-      await().atMost(SOON).until(() -> manager.daemon().skep("health").exit() == 0);
+      await().until(() -> manager.daemon().skep("health").exit() == 0);
       Sickness.awaitWell(swarm, manager);
       assertThat(swarm.docker(manager).ok("secret", "ls")).contains("kept");
     }

@@ -2,7 +2,6 @@ package io.skep.multijvm;
 
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Ran;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -53,8 +52,6 @@ record FirewalledHost(EngineHost host) {
       ip6tables -A INPUT -p ipv6-icmp -j ACCEPT
       """;
 
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-
   private static final String DOWNLOAD =
       """
       mkdir debs; cd debs
@@ -85,8 +82,7 @@ record FirewalledHost(EngineHost host) {
       """;
 
   static FirewalledHost of(EngineHost host) {
-    Ran.of(LIMIT, new ProcessBuilder("sh", "-ec", DOWNLOAD).directory(host.folder().toFile()))
-        .orThrow();
+    Ran.of(new ProcessBuilder("sh", "-ec", DOWNLOAD).directory(host.folder().toFile())).orThrow();
     FirewalledHost made = new FirewalledHost(host);
     made.run("mount -t overlay -o lowerdir=$PACKAGES/usr:/usr overlay /usr");
     return made;
@@ -103,6 +99,6 @@ record FirewalledHost(EngineHost host) {
   void run(String script) {
     ProcessBuilder shell = host.inside(List.of("sh", "-ec", script));
     shell.environment().put("PACKAGES", host.folder().resolve("packages").toString());
-    Ran.of(LIMIT, shell).orThrow();
+    Ran.of(shell).orThrow();
   }
 }

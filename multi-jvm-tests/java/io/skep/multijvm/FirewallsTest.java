@@ -1,21 +1,19 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class FirewallsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> NO_IPTABLES = List.of("--iptables=false", "--ip6tables=false");
   private static final String ON_WORKER = "on wall1: ";
 
@@ -130,8 +127,8 @@ final class FirewallsTest {
   private static void mend(String firewall, List<String> engine, String program, Traffic... stopped)
       throws IOException {
     worker.restartWith(firewall, engine);
-    soon().until(() -> !container("near").isEmpty() && !container("alone").isEmpty());
-    soon()
+    await().until(() -> !container("near").isEmpty() && !container("alone").isEmpty());
+    await()
         .untilAsserted(() -> assertThat(faults()).anyMatch(fault -> says(fault, "UDP port 4790")));
 
     List<JsonNode> ports = faults().stream().filter(fault -> says(fault, "UDP port")).toList();
@@ -155,22 +152,18 @@ final class FirewallsTest {
         == 0) {
       failing.add(Traffic.FIRST_PACKETS);
     }
-    soon().untilAsserted(() -> assertThat(named(faults())).hasSameElementsAs(failing));
+    await().untilAsserted(() -> assertThat(named(faults())).hasSameElementsAs(failing));
     // Whether a container is quicker than its rules is a matter of chance.
     failing.remove(Traffic.FIRST_PACKETS);
-    soon().untilAsserted(() -> assertThat(failing()).isEqualTo(failing));
+    await().untilAsserted(() -> assertThat(failing()).isEqualTo(failing));
 
     faults().forEach(FirewallsTest::follow);
     assertThat(swarm.daemon(0).skep("net", "check").out())
         .isEqualTo("All is well between 2 nodes.\n");
-    soon().untilAsserted(() -> assertThat(failing()).isEmpty());
+    await().untilAsserted(() -> assertThat(failing()).isEmpty());
     swarm
         .docker(1)
         .ok("run --rm --network back busybox timeout 20 wget -qO- http://far/group".split(" "));
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1));
   }
 
   private static List<JsonNode> faults() throws IOException {
@@ -238,7 +231,6 @@ final class FirewallsTest {
   }
 
   private static Ran outside(String script) {
-    return Ran.of(
-        LIMIT, List.of("nsenter", "--net=" + swarm.lan().outside().file(), "sh", "-c", script));
+    return Ran.of(List.of("nsenter", "--net=" + swarm.lan().outside().file(), "sh", "-c", script));
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.DockerCli;
@@ -34,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class FollowersTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> PORTS = List.of("2377", "2387", "2397");
 
   private static final List<SkepDaemon> DAEMONS = new ArrayList<>();
@@ -98,12 +96,11 @@ final class FollowersTest {
   }
 
   private static Api api(int daemon) {
-    return new Api(DAEMONS.get(daemon).uri(), LIMIT);
+    return new Api(DAEMONS.get(daemon).uri());
   }
 
   private static void awaitThree(int daemon) {
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(
             () ->
@@ -144,9 +141,7 @@ final class FollowersTest {
     Instant before = Instant.now().minusSeconds(1);
     Path payload = Files.writeString(folder.resolve("it"), "4711");
     // A starved machine elects anew, and answers 503 meanwhile.
-    await()
-        .atMost(SOON)
-        .until(() -> docker(one).run("secret", "create", "it", payload.toString()).exit() == 0);
+    await().until(() -> docker(one).run("secret", "create", "it", payload.toString()).exit() == 0);
     docker(other).ok("config", "create", "cfg", payload.toString());
     assertThat(docker(one).ok("config", "inspect", "-f", "{{json .Spec.Data}}", "cfg"))
         .isEqualTo("\"NDcxMQ==\"");
@@ -169,7 +164,6 @@ final class FollowersTest {
             "-c",
             "cat /run/secrets/it /cfg; echo; sleep 1000");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(docker(other).ok("service", "logs", "--raw", "reader"))
@@ -234,7 +228,6 @@ final class FollowersTest {
     assertThat(created(order.get(1), spec, key)).isEqualTo(id);
     DAEMONS.get(order.get(2)).kill9();
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(created(order.get(1), spec, key)).isEqualTo(id));
     assertThat(created(order.get(0), spec, key)).isEqualTo(id);
@@ -257,8 +250,6 @@ final class FollowersTest {
     String node = docker(order.get(0)).ok("info", "-f", "{{.Swarm.NodeID}}");
     docker(order.get(1)).ok("node", "demote", node);
     await()
-        .pollInterval(Duration.ofMillis(100))
-        .atMost(SOON)
         .until(
             () ->
                 docker(order.get(1)).lines("node", "ls", "--format", "{{.ManagerStatus}}").stream()
@@ -305,7 +296,7 @@ final class FollowersTest {
     assertThat(saved.orThrow()).contains("kept:", "none:1");
     assertThat(saved.err()).contains("warning: this may be outdated: no leader is known");
     DAEMONS.get(order.get(2)).restart();
-    await().atMost(SOON).until(() -> docker(left).run("config", "rm", "kept").exit() == 0);
+    await().until(() -> docker(left).run("config", "rm", "kept").exit() == 0);
     docker(left).ok("service", "rm", "kept");
     assertThat(docker(order.get(2)).ok("config", "ls", "-q")).isEmpty();
     DAEMONS.get(order.get(1)).restart();
@@ -342,7 +333,7 @@ final class FollowersTest {
       writers.close();
     }
     awaitThree(leader);
-    await("what was written to be gone").atMost(SOON).until(() -> removeConfigs(leader));
+    await("what was written to be gone").until(() -> removeConfigs(leader));
   }
 
   /** Whether there were none; a write whose outcome nobody heard may still come. */
@@ -392,7 +383,6 @@ final class FollowersTest {
       int other = (restarted + 1) % PORTS.size();
       await()
           .during(Duration.ofSeconds(6)) // twice as long as a dead host needs to be found out
-          .atMost(SOON)
           .ignoreExceptions()
           .until(
               () -> docker(other).ok("node", "ls", "--format", "{{.Status}}"),

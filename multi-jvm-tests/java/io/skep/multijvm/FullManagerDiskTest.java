@@ -1,16 +1,15 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -246,11 +245,6 @@ final class FullManagerDiskTest {
   }
 
   private static void until(String what, Callable<Boolean> holds) {
-    Awaitility.await(what)
-        .atMost(Duration.ofSeconds(90))
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(500))
-        .ignoreException(IOException.class)
-        .until(holds);
+    await(what).ignoreException(IOException.class).until(holds);
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -9,7 +9,6 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class HostSubnetsTest {
-  private static final Duration SOON = Duration.ofSeconds(120);
   private static final String CHOSEN =
       """
       {"Name": "chosen", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "10.0.1.0/25"}]}}
@@ -41,19 +39,19 @@ final class HostSubnetsTest {
       assertThat(docker.lines("network", "inspect", "-f", subnet, "ingress", "back"))
           .containsExactly("10.0.2.0/24", "10.0.4.0/24");
 
-      Api api = new Api(daemon.uri(), SOON);
+      Api api = new Api(daemon.uri());
       assertThat(api.send("POST", "/networks/create", CHOSEN).json().path("Warning").asText())
           .contains("overlaps the route to 10.0.1.0/24 through eth0 on lan");
       assertThat(docker.ok("node", "inspect", "self")).doesNotContain("10.0.1.0/24");
 
       ip(host, "route add 10.0.4.0/22 dev eth0");
       String later = "network back overlaps the route to 10.0.4.0/22 through eth0 on lan";
-      await().atMost(SOON).until(() -> daemon.log().contains(later));
+      await().until(() -> daemon.log().contains(later));
       assertThat(daemon.skep("explain", "network", "back").out()).contains(later);
     }
   }
 
   private static void ip(EngineHost host, String words) {
-    Ran.of(SOON, host.inside(List.of(("ip " + words).split(" ")))).orThrow();
+    Ran.of(host.inside(List.of(("ip " + words).split(" ")))).orThrow();
   }
 }

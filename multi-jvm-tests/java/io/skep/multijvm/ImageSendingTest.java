@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -9,7 +9,6 @@ import io.skep.testbed.EngineTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ImageSendingTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String STACK =
       """
       services:
@@ -47,7 +45,7 @@ final class ImageSendingTest {
     engine.ok("commit", "-c", "CMD [\"sleep\", \"999\"]", "step", "shop");
     engine.ok("rm", "step");
     Path file = Files.writeString(swarm.host(0).folder().resolve("stack.yaml"), STACK);
-    assertThat(swarm.daemon(0).skep(LIMIT, "deploy", "-c", file.toString(), "shop").orThrow())
+    assertThat(swarm.daemon(0).skep("deploy", "-c", file.toString(), "shop").orThrow())
         .contains("on its nodes");
   }
 
@@ -76,9 +74,9 @@ final class ImageSendingTest {
 
       swarm.host(0).docker().ok("rmi", first);
       swarm.docker(0).ok("service", "rollback", "-d", "shop_web");
-      await().atMost(LIMIT).until(() -> versions(swarm).equals(List.of("one")));
+      await().until(() -> versions(swarm).equals(List.of("one")));
       swarm.docker(0).ok("service", "scale", "-d", "shop_web=2");
-      await().atMost(LIMIT).until(() -> versions(swarm).equals(List.of("one", "one")));
+      await().until(() -> versions(swarm).equals(List.of("one", "one")));
       assertThat(swarm.daemon(0).skep("log", "--object", first).orThrow()).contains("received");
 
       String gone = "shop:latest-skep-000000000000@sha256:" + "0".repeat(64);
@@ -86,7 +84,6 @@ final class ImageSendingTest {
           .docker(0)
           .ok("service", "update", "-d", "--no-resolve-image", "--image", gone, "shop_web");
       await()
-          .atMost(LIMIT)
           .until(
               () ->
                   swarm

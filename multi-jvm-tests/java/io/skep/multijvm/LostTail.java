@@ -1,12 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.journal.cassandra.CassandraCluster;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 
 /**
  * All Cassandra nodes lose power before they have synced the last seconds. The operator then
@@ -14,7 +14,6 @@ import org.awaitility.Awaitility;
  */
 final class LostTail {
   private static final int UNSYNCED_MILLIS = 3_000;
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private LostTail() {}
 
@@ -25,9 +24,7 @@ final class LostTail {
     round.lasts(UNSYNCED_MILLIS);
     cluster.loseUnsyncedTail();
     for (Member manager : swarm.managers()) {
-      Awaitility.await(manager.name() + " to name the loss")
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofSeconds(1))
+      await(manager.name() + " to name the loss")
           .ignoreException(IOException.class)
           .until(() -> swarm.api(manager).get("/skep/v1/health").toString().contains("has lost"));
     }
@@ -50,7 +47,7 @@ final class LostTail {
             manager.state().toString(),
             "--config",
             config);
-    Ran ran = Ran.of(LIMIT, manager.host().inside(command));
+    Ran ran = Ran.of(manager.host().inside(command));
     System.out.println("repair on " + manager.name() + ": " + ran.out() + ran.err());
     return ran;
   }

@@ -1,5 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,7 +32,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Plays random maintenance on a swarm of real processes; 1: one ended badly.")
 public final class Maintenance implements Callable<Integer> {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final Pattern MANAGERS = Pattern.compile("managers: ([^;]*); leader (\\w+)");
   private static final String WELL = "";
 
@@ -126,9 +126,7 @@ public final class Maintenance implements Callable<Integer> {
   private static String awaitWell(Swarm swarm, Upkeep upkeep) {
     String[] lack = {"nothing was seen"};
     try {
-      Awaitility.await()
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofMillis(300))
+      await()
           .until(
               () -> {
                 lack[0] = lack(swarm, upkeep);

@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("multihost")
 @Tag("exhaustive")
 final class MaintenanceTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final long SEED = Long.getLong("skep.seed", 11L);
   private static final int STEPS = 3;
 
@@ -68,8 +67,7 @@ final class MaintenanceTest {
       assertThat(refused.exit()).isNotZero();
       if (refused.err().contains(IN_BACKGROUND)) {
         // The host leaves again only if the refusal comes soon. Otherwise it shows the reason.
-        Awaitility.await("the refusal of x1")
-            .atMost(SOON)
+        await("the refusal of x1")
             .until(
                 () -> Upkeep.Standing.of(shut),
                 now -> now.state().equals("inactive") || now.error().contains(NOT_REACHED));
@@ -81,7 +79,7 @@ final class MaintenanceTest {
       if (!joined.err().contains(IN_BACKGROUND)) {
         joined.orThrow();
       }
-      Awaitility.await("x2 to manage").atMost(SOON).until(() -> isWell("x2"));
+      await("x2 to manage").until(() -> isWell("x2"));
     } finally {
       Upkeep upkeep = new Upkeep(swarm, new java.util.SplittableRandom(SEED));
       if (Upkeep.Standing.of(open).isIn()) {
@@ -122,17 +120,15 @@ final class MaintenanceTest {
     full.shell("cat /dev/zero >" + filler); // ends when nothing more fits
     try {
       // The full manager first starts again twice from its reserve, with short refusals in between.
-      Awaitility.await("lasting refusals")
+      await("lasting refusals")
           .during(Duration.ofSeconds(20))
-          .atMost(Duration.ofMinutes(5))
           .until(() -> create("held-" + System.nanoTime()).status() == 503);
       assertThat(create("late").status()).isEqualTo(503);
     } finally {
       full.shell("rm -f " + filler).orThrow();
       others.get(0).start();
     }
-    Awaitility.await("writes")
-        .atMost(SOON)
+    await("writes")
         .ignoreException(IOException.class)
         .until(() -> create("again-" + System.nanoTime()).isOk());
     assertThat(
@@ -173,13 +169,10 @@ final class MaintenanceTest {
     assertThat(Upkeep.Standing.of(host).error())
         .contains("advertised address " + from + " is not on this host", "skep move");
     host.daemon().skep("move", to).orThrow();
-    Awaitility.await(host.name() + " to be well at " + to)
-        .atMost(SOON)
+    await(host.name() + " to be well at " + to)
         .ignoreException(IOException.class)
         .until(() -> isWell(host.name()) && addressOf(host.name()).equals(to));
-    Awaitility.await("its health")
-        .atMost(SOON)
-        .until(() -> host.daemon().skep("health").exit() == 0);
+    await("its health").until(() -> host.daemon().skep("health").exit() == 0);
   }
 
   private static String addressOf(String host) throws IOException {

@@ -1,14 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 
 /** Changes of who is in the swarm, and as what, while something else goes wrong. */
 final class Memberships {
-
-  private static final Duration LIMIT = Duration.ofSeconds(90);
 
   private Memberships() {}
 
@@ -35,9 +33,7 @@ final class Memberships {
 
   /** A node is shown as a worker before it is one; the next round must not begin in between. */
   private static void awaitWorker(Swarm swarm, Member member) {
-    Awaitility.await(member.name() + " to be a worker")
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(100))
+    await(member.name() + " to be a worker")
         .ignoreException(IOException.class)
         .until(
             () ->
@@ -82,9 +78,7 @@ final class Memberships {
 
   /** A daemon answers its clients before it has heard from the leader what became of its tasks. */
   private static void awaitReady(Swarm swarm, Member member) {
-    Awaitility.await(member.name() + " to be ready again")
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(200))
+    await(member.name() + " to be ready again")
         .until(() -> swarm.node(swarm.leader(), member.name()).stream().anyMatch(Node::isWell));
   }
 
@@ -92,9 +86,7 @@ final class Memberships {
   private static void order(Round round, String... words) {
     List<String> command = new java.util.ArrayList<>(List.of("node"));
     command.addAll(List.of(words));
-    Awaitility.await("docker " + command)
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
+    await("docker " + command)
         .until(
             () -> {
               Swarm swarm = round.swarm();

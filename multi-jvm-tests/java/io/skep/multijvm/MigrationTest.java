@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -12,7 +12,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EngineTest
 @Tag("exhaustive")
 final class MigrationTest {
-  private static final Duration SOON = Duration.ofMinutes(2);
 
   @Test
   void aStackMovesHostByHostAndComesBackTheSame(@TempDir Path folder) throws IOException {
@@ -49,7 +47,6 @@ final class MigrationTest {
       String before = specs(docker);
       Ran asked =
           Ran.of(
-              SOON,
               first.inside(
                   List.of(
                       "env",
@@ -63,7 +60,7 @@ final class MigrationTest {
       assertThat(asked.err()).contains("runs 1 containers and is in a Docker swarm: add --yes");
 
       docker.ok("node", "update", "--availability", "drain", "second");
-      await().atMost(SOON).until(() -> second.docker().ok("ps", "-q").isEmpty());
+      await().until(() -> second.docker().ok("ps", "-q").isEmpty());
       second.docker().ok("swarm", "leave");
       SkepDaemon skep = SkepDaemon.start(second);
       skep.docker().ok("swarm", "init", "--advertise-addr", second.address());
@@ -95,11 +92,9 @@ final class MigrationTest {
 
   private static void awaitPage(EngineHost host) {
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(500))
         .until(
             () ->
-                Ran.of(SOON, host.inside(List.of("curl", "-m", "2", host.address() + ":8080")))
+                Ran.of(host.inside(List.of("curl", "-m", "2", host.address() + ":8080")))
                     .out()
                     .startsWith("hushversion"));
   }

@@ -1,12 +1,11 @@
 package io.skep.multijvm;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 @EngineTest
 @Tag("exhaustive")
 final class NatTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   @Test
   void containersReachEachOtherInBothDirectionsAlsoWithNewKeys() {
@@ -43,9 +41,7 @@ final class NatTest {
       swarm.daemon(0).stop();
       swarm.run(0, "ip link del skepwg"); // as a reboot does: the key goes with the device
       swarm.daemon(0).restart();
-      await()
-          .atMost(SOON)
-          .until(() -> !swarm.run(0, "wg show skepwg public-key").out().equals(key));
+      await().until(() -> !swarm.run(0, "wg show skepwg public-key").out().equals(key));
       awaitAnswer(swarm.host(0), "worker");
     }
   }
@@ -53,7 +49,6 @@ final class NatTest {
   private static void awaitAnswer(EngineHost from, String service) {
     DockerCli engine = from.docker();
     await(service)
-        .atMost(SOON)
         .until(
             () ->
                 engine

@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.multijvm.traffic.Attempt.Way;
@@ -106,7 +107,7 @@ final class NetworkFaults {
     for (int first = 0; first < round.services(); first += TOGETHER) {
       wave(round, first, Math.min(TOGETHER, round.services() - first));
     }
-    NetworkRound.awaitAsserted(
+    eventually(
         () -> assertThat(NetworkTraces.held(round.swarm())).as("on the hosts").isSubsetOf(before));
   }
 

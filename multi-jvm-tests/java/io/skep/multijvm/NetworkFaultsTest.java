@@ -1,11 +1,10 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,14 +20,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class NetworkFaultsTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   private static HostSwarm swarm;
 
   @BeforeAll
   static void start() {
     swarm = HostSwarm.start("path", 3);
-    await().atMost(SOON).until(() -> check().exit() == 0);
+    await().until(() -> check().exit() == 0);
   }
 
   @AfterAll
@@ -81,13 +79,13 @@ final class NetworkFaultsTest {
       assertOnlyTheEncryptedPortIsNamed();
       String service = "service create -q --detach --name sealed --network sealed --mode global";
       swarm.docker(0).ok((service + " busybox sleep 1000").split(" "));
-      await().atMost(SOON).until(() -> swarm.run(1, "wg show skepwg peers").out().contains("="));
+      await().until(() -> swarm.run(1, "wg show skepwg peers").out().contains("="));
       assertOnlyTheEncryptedPortIsNamed();
       heal();
       assertThat(check().exit()).isZero();
     } finally {
       swarm.docker(0).run("service", "rm", "sealed");
-      await().atMost(SOON).until(() -> swarm.docker(0).run("network", "rm", "sealed").exit() == 0);
+      await().until(() -> swarm.docker(0).run("network", "rm", "sealed").exit() == 0);
     }
   }
 
@@ -119,7 +117,7 @@ final class NetworkFaultsTest {
   private static void restartSecond() {
     swarm.daemon(1).stop();
     swarm.daemon(1).restart();
-    await().atMost(SOON).until(() -> check().exit() == 0);
+    await().until(() -> check().exit() == 0);
   }
 
   /** The packets that VXLAN makes are 50 bytes longer than those of containers. */
@@ -154,8 +152,6 @@ final class NetworkFaultsTest {
     docker.ok(("service create -d --name crash " + options + " busybox sleep 1").split(" "));
     Set<String> tasks = new HashSet<>();
     await()
-        .atMost(SOON.multipliedBy(2))
-        .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> tasks.addAll(docker.lines("service", "ps", "-q", "crash")) && tasks.size() > 10);
     String log = swarm.daemon(0).log().substring(known);
@@ -168,9 +164,7 @@ final class NetworkFaultsTest {
     swarm.docker(2).ok("swarm", "leave");
     drop("ip saddr " + swarm.host(2).address());
     swarm.join(2);
-    await()
-        .atMost(SOON)
-        .until(() -> swarm.daemon(2).log().contains("path2 -> path1: UDP port 4789 is closed"));
+    await().until(() -> swarm.daemon(2).log().contains("path2 -> path1: UDP port 4789 is closed"));
     String left =
         swarm.docker(0).ok("node", "ls", "-f", "name=path2", "--format", "{{.ID}} {{.Status}}");
     left.lines()

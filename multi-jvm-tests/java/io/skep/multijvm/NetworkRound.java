@@ -7,6 +7,7 @@ import io.skep.multijvm.traffic.Gone;
 import io.skep.multijvm.traffic.Traffic;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 
 /**
  * What a fault may touch, and the record of what it may cost.
@@ -26,12 +25,9 @@ import org.awaitility.core.ThrowingRunnable;
  * @param services how many services a fault may create and remove
  */
 record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int services) {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
 
   /** An update of all tasks takes minutes on a machine that is busy. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
-
-  private static final Duration POLL = Duration.ofMillis(100);
 
   /** How long clients may still be led to a node after it is shown as not ready. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -139,15 +135,7 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
   }
 
   static void await(String what, Condition condition) {
-    Awaitility.await(what)
-        .atMost(LIMIT)
-        .pollInterval(POLL)
-        .ignoreException(IOException.class)
-        .until(condition::holds);
-  }
-
-  static void awaitAsserted(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(assertion);
+    Wait.await(what).ignoreException(IOException.class).until(condition::holds);
   }
 
   /** Waits until all nodes are well, and each has a ready task and a client. */

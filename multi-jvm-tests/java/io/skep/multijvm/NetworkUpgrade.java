@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -10,7 +10,6 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * host.
  */
 final class NetworkUpgrade {
-  private static final Duration SOON = Duration.ofSeconds(120);
   private static final PrintStream OUT = System.out;
   private static final String SERVER = "mkdir /w; hostname > /w/who; exec httpd -f -p 80 -h /w";
   private static final String MTU = " --opt com.docker.network.driver.mtu=1400";
@@ -88,7 +86,6 @@ final class NetworkUpgrade {
         .as("an old network keeps the meaning of its MTU")
         .containsExactlyInAnyOrder(previousMtu, 1350);
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.daemon(MANAGER).skep("net", "check").out())
@@ -105,7 +102,6 @@ final class NetworkUpgrade {
     // A node of 0.3.0 cannot run all checks.
     boolean isPartial = swarm.daemon(MANAGER).skep("upgrade").orThrow().contains(" 0.3.0 ");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.daemon(MANAGER).skep("net", "check").out())
@@ -126,9 +122,7 @@ final class NetworkUpgrade {
     upgrade(WORKER);
     upgrade(MANAGER);
     check("both are upgraded");
-    await()
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(doctor()).contains("--availability drain", "plain"));
+    await().untilAsserted(() -> assertThat(doctor()).contains("--availability drain", "plain"));
     OUT.print(doctor());
     move(WORKER, () -> {});
     move(MANAGER, () -> {});
@@ -180,7 +174,6 @@ final class NetworkUpgrade {
     swarm.daemon(host).stop();
     swarm.daemon(host).restart();
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .until(() -> docker(MANAGER, "node ls --format {{.Status}}").equals("Ready\nReady"));
   }
@@ -192,9 +185,7 @@ final class NetworkUpgrade {
     if (host == WORKER) {
       docker(WORKER, "network disconnect back plain");
     }
-    await()
-        .atMost(SOON)
-        .until(() -> swarm.run(host, "ip -o link | grep ' ov[0-9]'").out().isEmpty());
+    await().until(() -> swarm.run(host, "ip -o link | grep ' ov[0-9]'").out().isEmpty());
     meanwhile.run();
     docker(MANAGER, "node update --availability active " + name);
     if (host == WORKER) {
@@ -203,10 +194,7 @@ final class NetworkUpgrade {
   }
 
   private void check(String state) {
-    await(state)
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(this::requireTraffic);
+    await(state).untilAsserted(this::requireTraffic);
     OUT.println("traffic and names work: " + state);
   }
 

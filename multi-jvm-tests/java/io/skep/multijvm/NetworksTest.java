@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class NetworksTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int HOST_COUNT = 3;
 
@@ -67,7 +66,6 @@ final class NetworksTest {
       }
     }
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .until(() -> docker(0).run("network", "prune", "-f").exit() == 0 && overlays() == 0);
   }
@@ -90,7 +88,7 @@ final class NetworksTest {
     command.addAll(List.of(options));
     command.addAll(List.of("busybox", "sh", "-c", SERVER));
     docker(0).ok(command.toArray(String[]::new));
-    await().atMost(SOON).until(() -> running(name) == replicas);
+    await().until(() -> running(name) == replicas);
   }
 
   /** Without the limit, a host that is still busy with the last test would get no task. */
@@ -145,7 +143,6 @@ final class NetworksTest {
   /** Tasks are chosen at random, and a node hears of a ready one a moment after the managers. */
   private static void awaitAllServers(int host, String service) {
     await()
-        .atMost(LIMIT)
         .until(
             () ->
                 servers(host, service, "http://" + service + "/cgi-bin/who").size() == HOST_COUNT);
@@ -161,7 +158,6 @@ final class NetworksTest {
     for (int i = 0; i < HOST_COUNT; i++) {
       int host = i;
       await("host " + host)
-          .atMost(LIMIT)
           .untilAsserted(
               () -> {
                 assertThat(addresses(host, "db", "tasks.db")).hasSize(3);
@@ -184,7 +180,6 @@ final class NetworksTest {
     serveOnEachHost("db", "--network", "back", "--hostname", "db", "--dns-option", "ndots:2");
     String id = swarm.host(2).docker().lines("ps", "-q", "--filter", "name=^db.").getFirst();
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () -> {
               assertThat(addresses(1, "db", "db."))
@@ -199,17 +194,12 @@ final class NetworksTest {
   void anOpenConnectionDoesNotKeepASingleReplicaDown() throws IOException {
     serve("web", 1, "--publish", "8080:80", "--stop-grace-period", "1h");
     String pages = "http://" + address(0) + ":8080/cgi-bin/";
-    String first =
-        await().atMost(LIMIT).until(() -> fetch(1, pages + "who"), who -> !who.isEmpty());
+    String first = await().until(() -> fetch(1, pages + "who"), who -> !who.isEmpty());
     Process client = swarm.host(1).inside(List.of("curl", "-s", pages + "never")).start();
-    await()
-        .atMost(LIMIT)
-        .until(() -> fetch(1, "http://" + address(0) + ":8080/asked").equals("yes"));
+    await().until(() -> fetch(1, "http://" + address(0) + ":8080/asked").equals("yes"));
     assertThat(client.isAlive()).isTrue();
     docker(0).ok("service", "update", "--detach", "--force", "web");
-    await()
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(fetch(1, pages + "who")).isNotIn("", first));
+    await().untilAsserted(() -> assertThat(fetch(1, pages + "who")).isNotIn("", first));
   }
 
   /** Hosts that let no plain packets of overlay networks through still carry encrypted ones. */
@@ -232,7 +222,6 @@ final class NetworksTest {
         .orThrow();
     try {
       await()
-          .atMost(LIMIT)
           .untilAsserted(
               () ->
                   assertThat(servers(0, "closed", "http://closed/cgi-bin/who"))
@@ -255,7 +244,6 @@ final class NetworksTest {
     for (int through = 0; through < HOST_COUNT; through++) {
       String url = "http://" + address(through) + ":8080/cgi-bin/who";
       await()
-          .atMost(LIMIT)
           .untilAsserted(() -> assertThat(fetch(0, url)).endsWith("[::ffff:" + address(0) + "]"));
       assertThat(fetch(2, url)).as("from the task's own host").isNotEmpty();
     }
@@ -280,9 +268,7 @@ final class NetworksTest {
             "fd77::/64",
             "six");
     serveOnEachHost("db", "--network", "six");
-    await()
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(addresses(1, "db", "-type=aaaa tasks.db")).hasSize(3));
+    await().untilAsserted(() -> assertThat(addresses(1, "db", "-type=aaaa tasks.db")).hasSize(3));
     assertThat(in(1, "db", "ping -6 -c 3 -i 0.2 db")).contains("0% packet loss");
   }
 
@@ -306,7 +292,6 @@ final class NetworksTest {
             "-c",
             SERVER);
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () -> {
               assertThat(in(0, "db", "wget -q -O - http://plain1/cgi-bin/who")).isNotEmpty();
@@ -315,7 +300,6 @@ final class NetworksTest {
     docker(1).ok("run", "-d", "--name", "plain2", "busybox", "sleep", "1000");
     docker(1).ok("network", "connect", "back", "plain2");
     await()
-        .atMost(LIMIT)
         .until(
             () ->
                 docker(1)
@@ -325,7 +309,6 @@ final class NetworksTest {
     docker(1).ok("rename", "plain2", "plain3");
     docker(2).ok("kill", "plain1");
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () -> {
               assertThat(addresses(0, "db", "plain3.")).hasSize(1);
@@ -352,9 +335,8 @@ final class NetworksTest {
                 + " case $d in vx*) ip neigh flush dev $d nud permanent;; esac; done",
             "ip rule del pref 100; ip route flush table all dev vxm proto boot",
             "ip link set eth0 down; ip link set eth0 up")) {
-      Ran.of(LIMIT, swarm.host(0).inside(List.of("sh", "-c", sabotage)));
+      Ran.of(swarm.host(0).inside(List.of("sh", "-c", sabotage)));
       await(sabotage)
-          .atMost(LIMIT)
           .untilAsserted(
               () -> {
                 assertThat(servers(0, "web", "http://web/cgi-bin/who")).hasSize(3);
@@ -374,7 +356,6 @@ final class NetworksTest {
     // Within a second after a change, a daemon may not have left the last names yet.
     List<String> names =
         await()
-            .atMost(LIMIT)
             .until(() -> addresses(2, "web", "tasks.web"), all -> all.size() == HOST_COUNT)
             .stream()
             .map(a -> a.split(" ")[1])
@@ -382,14 +363,10 @@ final class NetworksTest {
     List<String> left = List.of("cat", "/run/skep-names.json");
     await()
         .during(Duration.ofSeconds(3)) // An address alone does not show that its names are there.
-        .atMost(LIMIT)
-        .until(
-            () ->
-                names.stream().allMatch(Ran.of(LIMIT, swarm.host(2).inside(left)).out()::contains));
+        .until(() -> names.stream().allMatch(Ran.of(swarm.host(2).inside(left)).out()::contains));
     swarm.daemon(2).kill9();
     try {
       await()
-          .atMost(LIMIT)
           .untilAsserted(
               () -> {
                 assertThat(servers(2, "web", "http://web/cgi-bin/who")).hasSize(HOST_COUNT);
@@ -415,15 +392,14 @@ final class NetworksTest {
     for (String change : changes) {
       docker(0).ok("node", change.split(":")[0], name);
       await()
-          .atMost(SOON)
           .until(
               () ->
                   change.endsWith(":" + docker(2).ok("info", "-f", "{{.Swarm.ControlAvailable}}")));
     }
     docker(0).ok("service", "scale", "-d", "web=" + (HOST_COUNT + 1));
-    await().atMost(SOON).until(() -> addresses(2, "web", "tasks.web").size() == HOST_COUNT + 1);
+    await().until(() -> addresses(2, "web", "tasks.web").size() == HOST_COUNT + 1);
     List<String> count = List.of("sh", "-c", "grep -ls '[S]tandInNameServer' /proc/[0-9]*/cmdline");
-    assertThat(Ran.of(LIMIT, swarm.host(2).inside(count)).out()).hasLineCount(1);
+    assertThat(Ran.of(swarm.host(2).inside(count)).out()).hasLineCount(1);
   }
 
   /** A task leaves all balancers before it stops, and ends the requests that it has. */
@@ -431,7 +407,7 @@ final class NetworksTest {
   void anUpdateUnderLoadLosesNoRequest() {
     serve("web", 3, "--publish", "8080:80", "--update-order", "start-first");
     String url = "http://" + address(0) + ":8080/cgi-bin/who";
-    await().atMost(LIMIT).until(() -> !fetch(1, url).isEmpty());
+    await().until(() -> !fetch(1, url).isEmpty());
     AtomicBoolean going = new AtomicBoolean(true);
     List<CompletableFuture<List<String>>> clients = new ArrayList<>();
     for (int host = 0; host < HOST_COUNT; host++) {
@@ -477,7 +453,7 @@ final class NetworksTest {
         ip addr show lo | grep 169.254
         iptables -S | grep -E 'vxm|skep'
         """;
-    String found = Ran.of(LIMIT, swarm.host(2).inside(List.of("sh", "-c", left))).out();
+    String found = Ran.of(swarm.host(2).inside(List.of("sh", "-c", left))).out();
     swarm.join(2);
     assertThat(found).isEmpty();
   }

@@ -1,18 +1,16 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.service.DrainCommand;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +47,7 @@ final class NodeDrainTest {
   static void start() {
     swarm = HostSwarm.start("leave", 3, "skep.nodes.restart-grace = 10m", HostSwarm.STEADY_LEADER);
     swarm.docker(0).ok("node", "promote", "leave1", "leave2");
-    soon()
+    await()
         .until(
             () ->
                 swarm
@@ -75,10 +73,6 @@ final class NodeDrainTest {
       swarm.docker(host).run("rm", "-f", "mesh", "names");
       set(host, "active");
     }
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1));
   }
 
   private static String docker(String command) {
@@ -111,7 +105,7 @@ final class NodeDrainTest {
               SERVER));
       swarm.docker(2).ok(words.toArray(String[]::new));
     }
-    soon()
+    await()
         .until(
             () ->
                 docker("service ls --format {{.Replicas}}")
@@ -139,7 +133,7 @@ final class NodeDrainTest {
                 "-"));
     words.addAll(List.of(targets));
     swarm.docker(host).ok(words.toArray(String[]::new));
-    soon().until(() -> answers(host, name).contains("ok"));
+    await().until(() -> answers(host, name).contains("ok"));
   }
 
   private static List<String> answers(int host, String name) {
@@ -200,7 +194,7 @@ final class NodeDrainTest {
     client(2, "mesh", "host", port(2, 9001));
     set(2, "pause");
     set(0, "drain");
-    soon().until(() -> docker("service ps one").contains("Failed"));
+    await().until(() -> docker("service ps one").contains("Failed"));
     CompletableFuture<Void> drained = CompletableFuture.runAsync(() -> assertDrains(0));
     assertThat(docker("node inspect -f {{.ManagerStatus.Leader}} leave0")).contains("true");
     swarm.daemon(0).kill9();
@@ -218,8 +212,8 @@ final class NodeDrainTest {
     client(1, "mesh", "host", port(2, 9002), port(0, 9002));
     client(2, "names", "back", "two");
     docker("exec two.1 touch /ill");
-    soon().until(() -> docker("service ps two").contains("Failed"));
-    soon().until(() -> docker("service ls").contains("2/2"));
+    await().until(() -> docker("service ps two").contains("Failed"));
+    await().until(() -> docker("service ls").contains("2/2"));
     assertNoneLost(1, "mesh");
     assertNoneLost(2, "names");
   }
@@ -230,6 +224,6 @@ final class NodeDrainTest {
     create("one -p 9001:80 --update-order start-first");
     client(2, "mesh", "host", port(2, 9001));
     drain("leave0 --deadline 0").orThrow();
-    soon().until(() -> answers(2, "mesh").stream().anyMatch(it -> it.contains("lost")));
+    await().until(() -> answers(2, "mesh").stream().anyMatch(it -> it.contains("lost")));
   }
 }

@@ -1,13 +1,13 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class OffTheHostTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   /** A web server that says whom it sees. */
   private static final String SERVER =
@@ -54,7 +53,7 @@ final class OffTheHostTest {
   @BeforeAll
   static void start() {
     swarm = HostSwarm.start("off", 2);
-    await().atMost(SOON).until(() -> swarm.run(1, "ip -6 addr show tentative").out().isBlank());
+    await().until(() -> swarm.run(1, "ip -6 addr show tentative").out().isBlank());
     before = swarm.run(1, SURVEY).out();
     docker(0, "network create -d overlay --attachable --subnet 10.202.0.0/24 back");
     serve("web --network back --publish 8080:80");
@@ -96,7 +95,6 @@ final class OffTheHostTest {
 
   private static void awaitTasks(String service) {
     await()
-        .atMost(SOON)
         .until(
             () -> docker(0, "service ls --format {{.Replicas}} -f name=" + service).equals("2/2"));
   }
@@ -113,10 +111,6 @@ final class OffTheHostTest {
     return "timeout 5 wget -qO- http://" + server + "/cgi-bin/who";
   }
 
-  private static void eventually(Runnable check) {
-    await().atMost(SOON).untilAsserted(check::run);
-  }
-
   @Test
   void theHostHasNothingInTheSubnetAndNothingAfterItLeaves() {
     String own = swarm.host(1).address();
@@ -131,7 +125,7 @@ final class OffTheHostTest {
     try {
       eventually(() -> assertThat(swarm.run(1, SURVEY).out()).isEqualTo(before));
     } finally {
-      await().atMost(SOON).ignoreExceptions().until(() -> docker(0, "node rm off1").equals("off1"));
+      await().ignoreExceptions().until(() -> docker(0, "node rm off1").equals("off1"));
       swarm.join(1);
       awaitTasks("web");
     }
@@ -184,9 +178,7 @@ final class OffTheHostTest {
   @Test
   void aContainerWithoutRulesOfItsOwnReachesVirtualIpsUnderItsOwnAddress() {
     docker(1, "create --name early --network back --ip 10.202.0.77 busybox sleep 999");
-    await()
-        .atMost(SOON)
-        .until(() -> swarm.run(1, "cat /run/skep-names.json").out().contains("10.202.0.77"));
+    await().until(() -> swarm.run(1, "cat /run/skep-names.json").out().contains("10.202.0.77"));
     swarm.daemon(1).kill9();
     try {
       swarm.host(1).docker().ok("start", "early");
@@ -211,9 +203,7 @@ final class OffTheHostTest {
     docker(0, "network create -d overlay --attachable --internal --subnet 10.9.7.0/24 vault");
     serve("store --network vault");
     docker(1, "create --rm --name hasty --network vault --ip 10.9.7.77 busybox sleep 999");
-    await()
-        .atMost(SOON)
-        .until(() -> swarm.run(1, "cat /run/skep-names.json").out().contains("10.9.7.77"));
+    await().until(() -> swarm.run(1, "cat /run/skep-names.json").out().contains("10.9.7.77"));
     swarm.daemon(1).kill9();
     try {
       swarm.host(1).docker().ok("start", "hasty");
@@ -315,7 +305,7 @@ final class OffTheHostTest {
             + " --hostname n{{.Task.Slot}} --constraint node.role==worker --stop-signal KILL busybox sleep 999");
     try {
       DockerCli engine = swarm.host(1).docker();
-      await().atMost(SOON).until(() -> engine.lines("ps", "-q", "-f", "name=group").size() == 3);
+      await().until(() -> engine.lines("ps", "-q", "-f", "name=group").size() == 3);
 
       String links = "{{json .NetworkSettings.Networks.docker_gwbridge.Links}}";
       assertThat(engine.lines("ps", "-q", "-f", "name=group"))

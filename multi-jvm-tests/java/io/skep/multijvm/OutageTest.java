@@ -1,12 +1,11 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Standstill;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("multihost")
 @Tag("exhaustive")
 final class OutageTest {
-  private static final Duration SOON = Duration.ofSeconds(120);
   private static Swarm swarm;
   private static Member worker;
 
@@ -116,8 +114,6 @@ final class OutageTest {
 
     worker.powerOff();
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(docker("service ps --no-trunc db"))
@@ -148,8 +144,6 @@ final class OutageTest {
 
   private static void awaitOn(String service, String node) {
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->
                 assertThat(
@@ -164,8 +158,6 @@ final class OutageTest {
     Member client = swarm.member("m1");
     String calls = "for i in $(seq 24); do timeout 1 wget -qO- http://web/hostname || exit; done";
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {
               assertThat(in(client, "web", "nslookup -type=a tasks.web.").lines())

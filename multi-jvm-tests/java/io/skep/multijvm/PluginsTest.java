@@ -1,13 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -22,13 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PluginsTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final String VOLUME = "--mount=src=logs,dst=/logs,volume-driver=store";
   private static final String LOG = "--log-driver=store";
 
   @Test
   void servicesRunWithAPluginWhileItIsEnabled(@TempDir Path folder) {
-    Ran.of(SOON, List.of("sh", "src/test/resources/plugin/make.sh", folder.toString())).orThrow();
+    Ran.of(List.of("sh", "src/test/resources/plugin/make.sh", folder.toString())).orThrow();
     try (HostSwarm swarm = HostSwarm.start("plugin", 1)) {
       DockerCli docker = swarm.docker(0);
       docker.ok("plugin", "create", "store", folder.toString());
@@ -45,10 +43,7 @@ final class PluginsTest {
       awaitOutput(docker, "service logs reader", "found");
 
       docker.ok("plugin", "disable", "--force", "store");
-      await()
-          .atMost(SOON)
-          .pollInterval(Duration.ofSeconds(1))
-          .until(() -> !docker.ok("node", "inspect", "self").contains("store:latest"));
+      await().until(() -> !docker.ok("node", "inspect", "self").contains("store:latest"));
       create(docker, "late", VOLUME, "true");
       awaitOutput(docker, "service ps --no-trunc late", "missing plugin");
     }
@@ -69,9 +64,6 @@ final class PluginsTest {
   }
 
   private static void awaitOutput(DockerCli docker, String command, String expected) {
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(() -> assertThat(docker.ok(command.split(" "))).contains(expected));
+    await().untilAsserted(() -> assertThat(docker.ok(command.split(" "))).contains(expected));
   }
 }

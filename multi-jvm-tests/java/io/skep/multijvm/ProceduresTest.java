@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Advice;
 import io.skep.testbed.DockerCli;
@@ -9,7 +9,6 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +25,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class ProceduresTest {
-  private static final Duration SOON = Duration.ofSeconds(180);
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static EngineHost machine;
   private static final List<SkepDaemon> DAEMONS = new ArrayList<>();
@@ -66,7 +63,6 @@ final class ProceduresTest {
 
   private static void awaitManagers(int asked, String... status) {
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(
             () ->
@@ -80,7 +76,6 @@ final class ProceduresTest {
 
   private static void awaitDown(int asked, String node) {
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .until(
             () -> docker(asked).ok("node", "inspect", "-f", "{{.Status.State}}", node),
@@ -88,8 +83,8 @@ final class ProceduresTest {
   }
 
   private static void awaitWell(int daemon) {
-    Api api = new Api(DAEMONS.get(daemon).uri(), LIMIT);
-    await().atMost(SOON).ignoreExceptions().until(() -> api.get("/skep/v1/health").isOk());
+    Api api = new Api(DAEMONS.get(daemon).uri());
+    await().ignoreExceptions().until(() -> api.get("/skep/v1/health").isOk());
   }
 
   /** Its host is gone for good, and another takes its address. */
@@ -99,7 +94,7 @@ final class ProceduresTest {
   }
 
   private static void copy(String from, String to) {
-    Ran.of(LIMIT, List.of("sh", "-c", "rm -rf " + to + " && cp -a " + from + " " + to)).orThrow();
+    Ran.of(List.of("sh", "-c", "rm -rf " + to + " && cp -a " + from + " " + to)).orThrow();
   }
 
   @Test

@@ -1,14 +1,12 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -60,13 +58,6 @@ final class PublishedPortsTest {
     return swarm.run(from, ask).out().contains("hello");
   }
 
-  private static void until(Callable<Boolean> reached) {
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(500))
-        .atMost(Duration.ofMinutes(2))
-        .until(reached);
-  }
-
   @Test
   void limitsFollowUpdatesAndRollbacks() {
     String worker = swarm.host(1).address();
@@ -76,17 +67,17 @@ final class PublishedPortsTest {
         "--network back -p 8080:80 -p mode=host,published=8081,target=80 -l "
             + LABEL
             + "=127.0.0.1");
-    until(() -> answers(0, "127.0.0.1", 8080) && answers(1, "127.0.0.1", 8081));
+    await().until(() -> answers(0, "127.0.0.1", 8080) && answers(1, "127.0.0.1", 8081));
     assertThat(answers(0, worker, 8080) || answers(0, worker, 8081)).isFalse();
     assertThat(swarm.daemon(0).skep("net", "trace", "outside", ":8080").out())
         .contains("within 127.0.0.1", "the port leads to tasks on");
 
     docker.ok("service", "update", "-d", "--label-add", LABEL + "=" + worker + "/24", "db");
-    until(() -> answers(0, worker, 8080) && answers(0, worker, 8081));
+    await().until(() -> answers(0, worker, 8080) && answers(0, worker, 8081));
     assertThat(answers(1, "127.0.0.1", 8080) || answers(1, "127.0.0.1", 8081)).isFalse();
 
     docker.ok("service", "rollback", "-d", "db");
-    until(() -> answers(1, "127.0.0.1", 8080) && answers(1, "127.0.0.1", 8081));
+    await().until(() -> answers(1, "127.0.0.1", 8080) && answers(1, "127.0.0.1", 8081));
     assertThat(answers(0, worker, 8080) || answers(0, worker, 8081)).isFalse();
   }
 
@@ -95,20 +86,24 @@ final class PublishedPortsTest {
     create("names", 53, "--network back -p 53:53");
     create("alone", 80, "-p 8082:80");
     for (int port : List.of(53, 8082)) {
-      until(() -> answers(0, "[2001:db8::2]", port) && answers(0, "[2001:db8::11]", port));
+      await().until(() -> answers(0, "[2001:db8::2]", port) && answers(0, "[2001:db8::11]", port));
     }
     DockerCli engine = swarm.host(1).docker();
     String task = engine.ok("ps", "-q", "--filter", "name=names");
     String own = "http://" + swarm.host(1).address() + ":53/";
-    until(
-        () ->
-            engine.run("exec", task, "timeout", "3", "wget", "-qO-", own).out().contains("hello"));
+    await()
+        .until(
+            () ->
+                engine
+                    .run("exec", task, "timeout", "3", "wget", "-qO-", own)
+                    .out()
+                    .contains("hello"));
   }
 
   @Test
   void severalTasksServeTenThousandPorts() {
     create("range", 25_000, "--replicas 8 -p 10001-20000:20001-30000");
-    until(() -> docker.ok("service", "ls", "--filter", "name=range").contains("8/8"));
-    until(() -> answers(0, "127.0.0.1", 15_000));
+    await().until(() -> docker.ok("service", "ls", "--filter", "name=range").contains("8/8"));
+    await().until(() -> answers(0, "127.0.0.1", 15_000));
   }
 }

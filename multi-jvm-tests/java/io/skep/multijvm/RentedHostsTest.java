@@ -1,16 +1,14 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,12 +63,8 @@ final class RentedHostsTest {
         "nft delete table netdev broken; nft delete table inet broken; /run/ip link set eth0 mtu 1500");
     swarm.docker(0).run("service", "rm", "near", "far");
     for (String network : List.of("back", "sealed")) {
-      soon().until(() -> swarm.docker(0).run("network", "rm", "-f", network).exit() == 0);
+      await().until(() -> swarm.docker(0).run("network", "rm", "-f", network).exit() == 0);
     }
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1));
   }
 
   private static void onBoth(String script) {
@@ -79,9 +73,7 @@ final class RentedHostsTest {
   }
 
   private static Ran outside(String script) {
-    return Ran.of(
-        Duration.ofMinutes(1),
-        List.of("nsenter", "--net=" + swarm.lan().outside().file(), "sh", "-c", script));
+    return Ran.of(List.of("nsenter", "--net=" + swarm.lan().outside().file(), "sh", "-c", script));
   }
 
   private static String docker(String command) {
@@ -91,7 +83,7 @@ final class RentedHostsTest {
   /** Runs near on the manager and far on the worker, both in a plain and an encrypted network. */
   private static void deploy(String option) {
     String removal = "echo y | docker -H " + swarm.docker(0).host() + " network rm ingress";
-    soon().until(() -> Ran.of(Duration.ofMinutes(1), List.of("sh", "-c", removal)).exit() == 0);
+    await().until(() -> Ran.of(List.of("sh", "-c", removal)).exit() == 0);
     docker("network create -d overlay --ingress" + option + " ingress");
     docker("network create -d overlay" + option + " back");
     docker("network create -d overlay --opt encrypted" + option + " sealed");
@@ -106,7 +98,7 @@ final class RentedHostsTest {
               Stream.concat(Stream.of(create.split(" ")), Stream.of(SERVER))
                   .toArray(String[]::new));
     }
-    soon().untilAsserted(() -> assertThat(sizes("small")).containsOnly("6"));
+    await().untilAsserted(() -> assertThat(sizes("small")).containsOnly("6"));
   }
 
   private static String inNear(String script) {
@@ -194,13 +186,11 @@ final class RentedHostsTest {
         .doesNotContain("probe", "198.51.100.253");
 
     CompletableFuture<String> broken = CompletableFuture.supplyAsync(RentedHostsTest::check);
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> swarm.run(1, "/run/ip rule").out().contains("198.51.100.253"));
+    await().until(() -> swarm.run(1, "/run/ip rule").out().contains("198.51.100.253"));
     swarm.daemon(1).kill9();
     swarm.daemon(1).restart();
     assertThat(broken.join()).doesNotContain("All is well");
-    soon()
+    await()
         .untilAsserted(
             () ->
                 assertThat(swarm.run(1, "nft list tables; /run/ip link; /run/ip rule").out())
@@ -212,7 +202,7 @@ final class RentedHostsTest {
     deploy("");
     losePacketsAbove(1400);
 
-    soon()
+    await()
         .untilAsserted(
             () ->
                 assertThat(conditions().lines())
@@ -227,7 +217,7 @@ final class RentedHostsTest {
     assertThat(mtus()).isEqualTo("1270 1350");
     assertThat(sizes("large")).containsOnly("200000");
     assertThat(check()).isEqualTo(WELL);
-    soon().untilAsserted(() -> assertThat(conditions()).isBlank());
+    await().untilAsserted(() -> assertThat(conditions()).isBlank());
   }
 
   @Test
@@ -242,7 +232,7 @@ final class RentedHostsTest {
             """)
         .orThrow();
 
-    soon()
+    await()
         .untilAsserted(
             () ->
                 assertThat(conditions())
@@ -250,7 +240,7 @@ final class RentedHostsTest {
                         "from rent1 on UDP port 4789", "from rent0 on UDP port 4789"));
 
     swarm.run(1, "nft delete table inet broken").orThrow();
-    soon().untilAsserted(() -> assertThat(conditions()).isBlank());
+    await().untilAsserted(() -> assertThat(conditions()).isBlank());
   }
 
   @Test
@@ -291,8 +281,8 @@ final class RentedHostsTest {
     swarm.run(1, "/run/ip link set eth0 mtu 1280").orThrow();
     losePacketsAbove(1280);
 
-    soon().untilAsserted(() -> assertThat(mtus()).isEqualTo("1150 1230"));
-    soon().untilAsserted(() -> assertThat(sizes("large")).containsOnly("200000"));
+    await().untilAsserted(() -> assertThat(mtus()).isEqualTo("1150 1230"));
+    await().untilAsserted(() -> assertThat(sizes("large")).containsOnly("200000"));
     assertThat(check()).isEqualTo(WELL);
   }
 }

@@ -1,5 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.multijvm.laws.History;
 import io.skep.multijvm.laws.Law;
@@ -17,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Plays rounds on one swarm: clients write, a fault strikes, all is healed, the laws are held. */
@@ -25,7 +26,6 @@ final class Rounds {
 
   private static final int CLIENTS = 3;
   private static final int CALM_MILLIS = 1200;
-  private static final Duration CONVERGE_LIMIT = Duration.ofSeconds(150);
   private static final Duration LEFTOVER_GRACE = Duration.ofSeconds(20);
 
   private final Swarm swarm;
@@ -47,7 +47,7 @@ final class Rounds {
     }
     Objects objects = Objects.create(swarm, swarm.leader());
     Rounds rounds = new Rounds(swarm, new SplittableRandom(seed), objects);
-    Optional<Violation> lack = new Convergence(swarm, objects).await(CONVERGE_LIMIT);
+    Optional<Violation> lack = new Convergence(swarm, objects).await();
     if (lack.isPresent()) {
       throw new IllegalStateException("the swarm is not fit to begin with: " + lack.get());
     }
@@ -95,7 +95,7 @@ final class Rounds {
       throws IOException {
     Convergence convergence = new Convergence(swarm, objects);
     long began = System.nanoTime();
-    convergence.await(CONVERGE_LIMIT).ifPresent(late::add);
+    convergence.await().ifPresent(late::add);
     Duration converged = Duration.ofNanos(System.nanoTime() - began);
     convergence.readAll(history);
     Verdict verdict = Verdict.of(history, objects::isRegister, LEFTOVER_GRACE);
@@ -137,9 +137,7 @@ final class Rounds {
   /** A swarm that answers reads may take no writes yet: then it has not converged. */
   private Optional<Violation> cleanUp() {
     try {
-      Awaitility.await("what clients made to be removed")
-          .atMost(CONVERGE_LIMIT)
-          .pollInterval(Duration.ofMillis(300))
+      await("what clients made to be removed")
           .ignoreException(IOException.class)
           .until(
               () -> {

@@ -1,14 +1,13 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.ShellSession;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RunFaultsTest {
   private static final int WORKER = 3;
-  private static final Duration SOON = Duration.ofSeconds(120);
 
   @TempDir static Path folder;
   private static HostSwarm swarm;
@@ -59,8 +57,6 @@ final class RunFaultsTest {
   void findFollower() {
     List<String> nodes =
         await()
-            .atMost(SOON)
-            .pollInterval(Duration.ofSeconds(1))
             .until(
                 () ->
                     swarm
@@ -141,10 +137,7 @@ final class RunFaultsTest {
   }
 
   private static void awaitNoContainer() {
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> swarm.host(WORKER).docker().ok("ps", "-aq").isEmpty());
+    await().until(() -> swarm.host(WORKER).docker().ok("ps", "-aq").isEmpty());
   }
 
   private String ok(String script) {

@@ -1,8 +1,9 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+import static io.skep.testbed.Wait.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -13,13 +14,11 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SecretDriversTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final String IMPATIENT = "skep.secret-drivers.timeout = 8s";
 
   /** How all values of the plugin begin. */
@@ -56,8 +54,7 @@ final class SecretDriversTest {
 
   @BeforeEach
   void makeThePlugin() {
-    Ran.of(SOON, List.of("sh", "src/test/resources/plugin/make.sh", folder + "/p", "secrets"))
-        .orThrow();
+    Ran.of(List.of("sh", "src/test/resources/plugin/make.sh", folder + "/p", "secrets")).orThrow();
   }
 
   @Test
@@ -175,9 +172,9 @@ final class SecretDriversTest {
 
       DockerCli next = swarm.docker(1);
       swarm.docker(0).ok("node", "promote", "led1");
-      soon(() -> assertThat(swarm.docker(0).ok("node", "ls")).contains("Reachable"));
-      soon(() -> assertThat(next.run("node", "demote", "led0").exit()).isZero());
-      soon(() -> assertThat(next.run("node", "ls").out()).containsPattern("led1 .*Leader"));
+      eventually(() -> assertThat(swarm.docker(0).ok("node", "ls")).contains("Reachable"));
+      eventually(() -> assertThat(next.run("node", "demote", "led0").exit()).isZero());
+      eventually(() -> assertThat(next.run("node", "ls").out()).containsPattern("led1 .*Leader"));
       swarm.daemon(0).kill9();
       swarm.daemon(0).restart();
       create(next, "late", "--secret plain --constraint node.hostname==led0");
@@ -200,12 +197,12 @@ final class SecretDriversTest {
       String file = Files.writeString(folder.resolve("a.yaml"), STACK.formatted(1)).toString();
       skep.docker().ok("stack", "deploy", "--resolve-image=never", "-c", file, "shop");
       awaitFiles(host, "shop_app", "request", 1);
-      skep.skep(SOON, "deploy", "-c", file, "shop").orThrow();
+      skep.skep("deploy", "-c", file, "shop").orThrow();
       assertThat(skep.docker().lines("secret", "ls", "-q")).hasSize(1);
 
       Files.writeString(Path.of(file), STACK.formatted(2));
-      skep.skep(SOON, "deploy", "-c", file, "shop").orThrow();
-      soon(
+      skep.skep("deploy", "-c", file, "shop").orThrow();
+      eventually(
           () ->
               assertThat(awaitFiles(host, "shop_app", "request", 1).getFirst())
                   .contains("\"SecretName\":\"shop_request\"", "io.skep.version-of"));
@@ -232,7 +229,7 @@ final class SecretDriversTest {
               "until [ -e /end ]; do sleep 1; done");
       awaitFiles(host, "slow", "plain", 1);
       host.docker().run("exec", host.docker().ok("ps", "-q", "-f", "name=^slow"), "touch", "/end");
-      soon(() -> assertThat(states(skep.docker(), "slow")).contains("Ready"));
+      eventually(() -> assertThat(states(skep.docker(), "slow")).contains("Ready"));
       List<String> tasks = skep.docker().lines("service", "ps", "-q", "slow");
       host.powerOff();
       host.powerOn();
@@ -289,8 +286,6 @@ final class SecretDriversTest {
   private static List<String> awaitFiles(EngineHost host, String service, String file, int count) {
     DockerCli engine = host.docker();
     return await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(500))
         .until(() -> engine.lines("ps", "-q", "-f", "name=^" + service), all -> all.size() == count)
         .stream()
         .map(
@@ -304,10 +299,6 @@ final class SecretDriversTest {
   }
 
   private static void awaitError(DockerCli docker, String service, String error) {
-    soon(() -> assertThat(states(docker, service)).contains(error));
-  }
-
-  private static void soon(ThrowingRunnable check) {
-    await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(check);
+    eventually(() -> assertThat(states(docker, service)).contains(error));
   }
 }

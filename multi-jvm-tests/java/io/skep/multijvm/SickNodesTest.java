@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("multihost")
 @Tag("exhaustive")
 final class SickNodesTest {
-  private static final Duration SOON = Duration.ofSeconds(150);
 
   private static Swarm swarm;
   private static Member worker;
@@ -62,9 +61,7 @@ final class SickNodesTest {
 
       awaitRunning("web", "m1", "m1", "m1", "m1");
       Sickness.awaitNamed(swarm, worker, "disk full", "no space left", "Free space");
-      await()
-          .atMost(SOON)
-          .until(() -> worker.host().docker().ok("ps", "-qf", "name=hog").isEmpty());
+      await().until(() -> worker.host().docker().ok("ps", "-qf", "name=hog").isEmpty());
       Ran own = ((SkepMember) worker).daemon().skep("health");
       assertThat(own.exit()).isEqualTo(1);
       assertThat(own.out()).containsPattern("disk +There is no space left");
@@ -89,10 +86,8 @@ final class SickNodesTest {
       worker.start();
       docker("service rm hog");
 
-      await()
-          .atMost(SOON)
-          .until(() -> worker.host().docker().ok("ps", "-aqf", "name=hog").isEmpty());
-      await().atMost(SOON).until(() -> docker("node inspect w1").contains("disk " + disk));
+      await().until(() -> worker.host().docker().ok("ps", "-aqf", "name=hog").isEmpty());
+      await().until(() -> docker("node inspect w1").contains("disk " + disk));
     }
   }
 
@@ -110,13 +105,11 @@ final class SickNodesTest {
       worker.start();
       await("longer than the graces of an engine and of a restart")
           .during(Duration.ofSeconds(75))
-          .atMost(SOON)
-          .pollInterval(Duration.ofSeconds(2))
           .until(() -> task("old").equals(old));
     }
     awaitRecovery();
     assertThat(task("old")).isEqualTo(old);
-    await().atMost(SOON).until(() -> worker.host().docker().ok("ps", "-qf", "name=api").isEmpty());
+    await().until(() -> worker.host().docker().ok("ps", "-qf", "name=api").isEmpty());
     docker("service rm api");
   }
 
@@ -227,8 +220,6 @@ final class SickNodesTest {
   private static void awaitRunning(String service, String... nodes) {
     String list = "service ps -f desired-state=running --format {{.Node}}:{{.CurrentState}} ";
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(

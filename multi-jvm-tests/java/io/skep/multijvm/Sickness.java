@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Advice;
 import io.skep.testbed.Ran;
@@ -14,7 +14,6 @@ import java.util.List;
  * remedy, and ends when the manager has seen the node recover.
  */
 final class Sickness {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** A fault that ends when it is closed. */
   interface Sick extends AutoCloseable {
@@ -81,7 +80,7 @@ final class Sickness {
     copy.stop();
     String script =
         "cp -a \"$1/swarm\" \"$2\" || [ -f \"$2/swarm/state.json\" ]"; // files come and go
-    Ran.of(LIMIT, List.of("sh", "-c", script, "sh", files(original), files(copy))).orThrow();
+    Ran.of(List.of("sh", "-c", script, "sh", files(original), files(copy))).orThrow();
     copy.start();
     return copy;
   }
@@ -150,8 +149,6 @@ final class Sickness {
   private static void awaitInspected(Swarm swarm, Member node, String words) {
     String format = "{{.Status.State}} <{{.Status.Message}}>";
     await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(

@@ -13,7 +13,6 @@ import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +31,7 @@ final class SocketDriverTest {
   @Test
   void itServesATaskWithADriversSecretAndOnlyThenIsGrpcLoaded(@TempDir Path folder)
       throws IOException {
-    Ran.of(
-            Duration.ofMinutes(1),
-            List.of("sh", "src/test/resources/plugin/make.sh", folder + "/p", "secrets"))
-        .orThrow();
+    Ran.of(List.of("sh", "src/test/resources/plugin/make.sh", folder + "/p", "secrets")).orThrow();
     try (TestDriver driver = TestDriver.start().demandSecrets(Map.of("token", "open-sesame"));
         Lan lan = Lan.start();
         EngineHost host = EngineHost.start("socket", lan, "", 0)) {

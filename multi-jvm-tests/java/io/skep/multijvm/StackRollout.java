@@ -1,11 +1,10 @@
 package io.skep.multijvm;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -29,7 +28,6 @@ record StackRollout(double deployed, double updated) {
   static void awaitNoContainers(Swarm swarm) {
     awaitRunning(swarm.api(swarm.leader()), 0, "");
     await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () ->
                 swarm.members().stream()
@@ -58,7 +56,6 @@ record StackRollout(double deployed, double updated) {
   /** Waits until exactly this many tasks run whose first variable contains the text. */
   static void awaitRunning(Api api, int count, String variable) {
     await()
-        .atMost(Duration.ofMinutes(2))
         .until(
             () ->
                 api.get("/tasks")

@@ -1,5 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.journal.cassandra.CassandraCluster;
 import io.skep.journal.cassandra.CassandraCluster.Access;
@@ -20,13 +22,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.awaitility.Awaitility;
 
 /** A swarm of hosts on one LAN, made by the stock {@code docker} command. */
 final class Swarm implements AutoCloseable {
 
   static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final Duration JOIN_LIMIT = Duration.ofSeconds(120);
 
   /** The size of each member's disk in memory; with 0 its state is on the machine's disk. */
   private static final int STATE_MEGABYTES = Integer.getInteger("skep.state-megabytes", 256);
@@ -118,9 +118,7 @@ final class Swarm implements AutoCloseable {
     if (!joined.err().contains("will continue in the background")) {
       joined.orThrow();
     }
-    Awaitility.await(name + " to be ready")
-        .atMost(JOIN_LIMIT)
-        .pollInterval(Duration.ofMillis(100))
+    await(name + " to be ready")
         .ignoreException(IOException.class)
         .until(() -> node(through, name).filter(Node::isReady).isPresent());
   }
@@ -180,7 +178,7 @@ final class Swarm implements AutoCloseable {
   }
 
   DockerCli docker(Member member) {
-    return new DockerCli(member.api(), JOIN_LIMIT);
+    return new DockerCli(member.api());
   }
 
   Api api(Member member) {
@@ -203,11 +201,7 @@ final class Swarm implements AutoCloseable {
 
   /** The manager that a living one shows as the leader, once there is one that is alive. */
   Member leader() {
-    return Awaitility.await("a leader")
-        .atMost(JOIN_LIMIT)
-        .pollInterval(Duration.ofMillis(50))
-        .until(this::leaderNow, Optional::isPresent)
-        .orElseThrow();
+    return await("a leader").until(this::leaderNow, Optional::isPresent).orElseThrow();
   }
 
   private Optional<Member> leaderNow() {

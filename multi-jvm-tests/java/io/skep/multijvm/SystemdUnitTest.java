@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,8 +65,8 @@ final class SystemdUnitTest {
       String before = worker.run(KERNEL).orThrow();
       deploy(lan, manager, worker);
       String requests = requests(lan);
-      soon().untilAsserted(() -> assertSucceeds(worker.run(requests)));
-      soon()
+      await().untilAsserted(() -> assertSucceeds(worker.run(requests)));
+      await()
           .untilAsserted(
               () -> assertThat(manager.run("skep net check").out()).startsWith("All is well"));
       assertSucceeds(manager.run("skep net trace near.1 far; skep net trace outside :8080"));
@@ -75,18 +74,18 @@ final class SystemdUnitTest {
       String holder = worker.run(HOLDER).orThrow();
       for (String command : List.of("stop", "start", "restart")) {
         worker.run("systemctl " + command + " skep").orThrow();
-        soon().untilAsserted(() -> assertSucceeds(worker.run(requests)));
+        await().untilAsserted(() -> assertSucceeds(worker.run(requests)));
         assertThat(worker.run(HOLDER).orThrow()).as("after " + command).isEqualTo(holder);
       }
 
       worker.run(SWARM + "docker swarm leave").orThrow();
-      soon().untilAsserted(() -> assertThat(worker.run(KERNEL).orThrow()).isEqualTo(before));
+      await().untilAsserted(() -> assertThat(worker.run(KERNEL).orThrow()).isEqualTo(before));
       worker.run("systemctl stop skep").orThrow();
-      soon().untilAsserted(() -> assertThat(worker.run(PROCESSES).orThrow()).isEmpty());
+      await().untilAsserted(() -> assertThat(worker.run(PROCESSES).orThrow()).isEmpty());
 
       assertThat(manager.run(PROCESSES).orThrow()).isNotEmpty();
       manager.run("sh /usr/lib/skep/deploy/prerm remove").orThrow();
-      soon().untilAsserted(() -> assertThat(manager.run(PROCESSES).orThrow()).isEmpty());
+      await().untilAsserted(() -> assertThat(manager.run(PROCESSES).orThrow()).isEmpty());
       assertThat(manager.run("ls /run/skep-names*").out()).isEmpty();
       assertThat(manager.run("docker ps -qf name=far").orThrow()).isNotEmpty();
     }
@@ -202,9 +201,5 @@ final class SystemdUnitTest {
 
   private static void assertSucceeds(Ran ran) {
     assertThat(ran.exit()).as(ran.toString()).isZero();
-  }
-
-  private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofSeconds(1));
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.model.Default;
 import io.skep.model.Release;
@@ -17,7 +17,6 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Upgrade {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-  private static final Duration SOON = Duration.ofMinutes(2);
   private static final int WORKER = 3;
 
   private final HostSwarm swarm;
@@ -126,7 +124,7 @@ public final class Upgrade {
                 .split("[|]"));
     kept = containers();
     // 0.1.0 has no --version, and as leader it replaces the tasks of a daemon that restarts.
-    boolean isFirst = Ran.of(SOON, List.of(previous.toString(), "--version")).exit() != 0;
+    boolean isFirst = Ran.of(List.of(previous.toString(), "--version")).exit() != 0;
     if (isFirst) {
       upgradeTogether();
       roll("upgraded", null, WORKER);
@@ -145,8 +143,6 @@ public final class Upgrade {
       roll("upgraded", null, WORKER, 0, 1);
       assertThat(whyNotFinished()).contains("not upgraded yet: ");
       await()
-          .atMost(SOON.multipliedBy(3))
-          .pollInterval(Duration.ofSeconds(5))
           .untilAsserted(
               () -> {
                 // A leader of 0.1.0 records no versions, so an upgraded manager has to lead.
@@ -161,7 +157,6 @@ public final class Upgrade {
     assertThat(swarm.daemon(0).skep("upgrade").orThrow()).contains("It keeps the defaults of");
     swarm.daemon(0).skep("upgrade", "defaults", "--yes").orThrow();
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.daemon(WORKER).dataFolder().resolve("swarm/defaults"))
@@ -172,7 +167,6 @@ public final class Upgrade {
           .containsAll(acknowledged);
     }
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.daemon(0).skep("data", "volumes", "--no-sizes").out().lines())
@@ -181,7 +175,7 @@ public final class Upgrade {
                     .hasSize(swarm.hosts().size()));
     requireSameContainers();
     // On a busy machine, a pause of the leader can end the sessions that the checks need.
-    await().atMost(SOON).untilAsserted(() -> OUT.print(swarm.daemon(1).skep("doctor").orThrow()));
+    await().untilAsserted(() -> OUT.print(swarm.daemon(1).skep("doctor").orThrow()));
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost%s%n",
         acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
@@ -197,10 +191,7 @@ public final class Upgrade {
     if (!joined.err().contains("will continue in the background")) {
       joined.orThrow();
     }
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> docker.ok("info", "-f", "{{.Swarm.LocalNodeState}}").equals("active"));
+    await().until(() -> docker.ok("info", "-f", "{{.Swarm.LocalNodeState}}").equals("active"));
   }
 
   /** Promotes one at a time: on a busy machine, releases have left one of two a worker for long. */
@@ -208,8 +199,6 @@ public final class Upgrade {
     DockerCli docker = swarm.docker(0);
     docker.ok("node", "promote", name);
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(
@@ -241,7 +230,7 @@ public final class Upgrade {
     managers().stream()
         .map(daemon -> Thread.ofPlatform().start(daemon::stop))
         .toList()
-        .forEach(stopping -> await().atMost(SOON).until(() -> !stopping.isAlive()));
+        .forEach(stopping -> await().until(() -> !stopping.isAlive()));
     managers().forEach(SkepDaemon::restart);
     awaitWell();
     requireSameContainers();
@@ -275,12 +264,11 @@ public final class Upgrade {
 
   /** An upgraded worker has the defaults of a leader that is too old to name them. */
   private void awaitWorkersDefaults(Path previous) {
-    String version = Ran.of(SOON, List.of(previous.toString(), "--version")).orThrow();
+    String version = Ran.of(List.of(previous.toString(), "--version")).orThrow();
     int expected =
         (version.contains(Release.FOURTH.version()) ? Release.FOURTH : Release.THIRD).format();
     Path directory = swarm.daemon(WORKER).dataFolder().resolve("swarm");
     await()
-        .atMost(SOON)
         .untilAsserted(() -> assertThat(new StoredDefaults(directory).get()).isEqualTo(expected));
   }
 
@@ -304,9 +292,6 @@ public final class Upgrade {
   private void awaitWell() {
     for (SkepDaemon daemon : managers()) {
       await()
-          .atMost(SOON)
-          .pollInterval(Duration.ofSeconds(1))
-          .pollDelay(Duration.ZERO)
           .untilAsserted(
               () ->
                   assertThat(
@@ -322,7 +307,7 @@ public final class Upgrade {
     int number = sent.incrementAndGet();
     String name = "c" + number;
     try {
-      Api api = new Api(swarm.daemon((away + 1 + number % 2) % 3).uri(), SOON);
+      Api api = new Api(swarm.daemon((away + 1 + number % 2) % 3).uri());
       if (api.post(
               "/configs/create", Api.JSON.createObjectNode().put("Name", name).put("Data", "eA=="))
           .isOk()) {

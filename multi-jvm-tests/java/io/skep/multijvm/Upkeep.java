@@ -1,5 +1,7 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -10,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.awaitility.Awaitility;
 
 /**
  * What an operator does to the hosts of a swarm, one thing after another and without waiting for
@@ -20,8 +21,6 @@ final class Upkeep {
   /** Longer than any answer may take; a command that is still silent then has hung. */
   private static final Duration ANSWER = Duration.ofSeconds(45);
 
-  private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(300);
   private static final int LONGEST_PAUSE_MILLIS = 3000;
 
   /** One thing to do; the host is chosen by the seed. */
@@ -126,10 +125,7 @@ final class Upkeep {
     if (before.manages() && !order("node", "demote", before.node())) {
       return;
     }
-    Awaitility.await(host.name() + " to leave")
-        .atMost(LIMIT)
-        .pollInterval(POLL)
-        .until(() -> run(host, "swarm", "leave").exit() == 0);
+    await(host.name() + " to leave").until(() -> run(host, "swarm", "leave").exit() == 0);
     remove(before.node());
   }
 
@@ -149,9 +145,7 @@ final class Upkeep {
   }
 
   void remove(String node) {
-    Awaitility.await("node " + node + " to be removed")
-        .atMost(LIMIT)
-        .pollInterval(POLL)
+    await("node " + node + " to be removed")
         .until(() -> isGone(run(manager(), "node", "rm", "--force", node)));
   }
 
@@ -197,9 +191,7 @@ final class Upkeep {
 
   /** Some host that manages now, and answers for its swarm. */
   Member manager() {
-    return Awaitility.await("a manager that answers")
-        .atMost(LIMIT)
-        .pollInterval(POLL)
+    return await("a manager that answers")
         .until(this::managerNow, Optional::isPresent)
         .orElseThrow();
   }

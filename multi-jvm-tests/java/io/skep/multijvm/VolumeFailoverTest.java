@@ -10,7 +10,6 @@ import io.skep.testbed.csi.Fault;
 import io.skep.testbed.csi.Rpc;
 import io.skep.testbed.csi.TestDriver;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -43,12 +42,7 @@ final class VolumeFailoverTest {
           .forEach(each -> ExampleStack.prepare(each, Path.of("target/example")));
       swarm.volume("rows", "--label=io.skep.volume.detach-after=10s");
       // This image does not start as root, so it cannot take a new volume over by itself.
-      soon(
-          () ->
-              Ran.of(
-                      Duration.ofMinutes(1),
-                      List.of("chown", "999:999", driver.folder("rows").toString()))
-                  .orThrow());
+      soon(() -> Ran.of(List.of("chown", "999:999", driver.folder("rows").toString())).orThrow());
       swarm.ok("secret create password deploy/example/notes/db-password");
       swarm.ok(
           "service create -d --name=db --no-resolve-image --constraint=node.role==worker"

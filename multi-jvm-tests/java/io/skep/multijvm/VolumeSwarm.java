@@ -1,21 +1,16 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Ran;
 import io.skep.testbed.csi.TestDriver;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionEvaluationListener;
-import org.awaitility.core.EvaluatedCondition;
 import org.awaitility.core.ThrowingRunnable;
-import org.awaitility.core.TimeoutEvent;
 
 /** A swarm whose hosts all have the test driver as the plugin {@code store}. */
 record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(150);
 
   static VolumeSwarm start(TestDriver driver, int managers, int workers) {
     Member.Kind kind =
@@ -38,7 +33,7 @@ record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
     String[] words =
         Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new);
     return words[0].equals("skep")
-        ? client().daemon().skep(LIMIT, Arrays.copyOfRange(words, 1, words.length))
+        ? client().daemon().skep(Arrays.copyOfRange(words, 1, words.length))
         : swarm.docker(client()).run(words);
   }
 
@@ -67,25 +62,10 @@ record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
   String awaitHost(String service) {
     String command = "service ps -f desired-state=running " + service + " --format";
     return await("a running task of " + service)
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
-        .conditionEvaluationListener(new Tasks(this, service))
         .until(
             () -> run(command, "{{.Node}} {{.CurrentState}}").out().strip(),
             line -> line.matches("\\S+ Running [^\n]*"))
         .split(" ")[0];
-  }
-
-  private record Tasks(VolumeSwarm in, String service)
-      implements ConditionEvaluationListener<String> {
-    @Override
-    public void conditionEvaluated(EvaluatedCondition<String> condition) {}
-
-    @Override
-    public void onTimeout(TimeoutEvent event) {
-      System.out.println(in.run("service ps --no-trunc " + service));
-      System.out.println(in.run("skep log"));
-    }
   }
 
   void awaitOutput(String command, String... parts) {
@@ -97,11 +77,7 @@ record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
   }
 
   static void soon(ThrowingRunnable check) {
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
-        .untilAsserted(check);
+    await().ignoreExceptions().untilAsserted(check);
   }
 
   @Override

@@ -21,8 +21,6 @@ import java.util.List;
  */
 final class WrongClock {
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
   private final Path library;
   private final Path shift;
 
@@ -47,7 +45,7 @@ final class WrongClock {
       clock.shift(Duration.ZERO);
       List<String> compile =
           List.of("cc", "-shared", "-fPIC", "-O1", "-o", library.toString(), source.toString());
-      Ran.of(LIMIT, compile).orThrow();
+      Ran.of(compile).orThrow();
       return clock;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -83,7 +83,7 @@ final class Host implements AutoCloseable {
 
   /** Returns the stock client for one of the host's two sockets. */
   DockerCli docker(Socket socket) {
-    return new DockerCli(uri(socket), Waits.TIMEOUT);
+    return new DockerCli(uri(socket));
   }
 
   Api api(Socket socket) {
@@ -163,7 +163,7 @@ final class Host implements AutoCloseable {
 
   private void shell(String script) {
     ProcessBuilder shell = new ProcessBuilder("sh", "-c", script).directory(folder().toFile());
-    Ran.of(Waits.TIMEOUT, shell).orThrow();
+    Ran.of(shell).orThrow();
   }
 
   /** Returns the running containers of PostgreSQL. */

@@ -121,7 +121,7 @@ final class Round implements AutoCloseable {
   }
 
   Ran run(ProcessBuilder command) {
-    return note(Ran.of(Waits.TIMEOUT, command));
+    return note(Ran.of(command));
   }
 
   /** Adds a command to the transcript. */

@@ -1,6 +1,7 @@
 package io.skep.multijvm.host;
 
 import static io.skep.multijvm.host.Site.VM;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,9 +27,9 @@ record LimitChecks(Site site) {
         while :; do :; done
         """);
     site.awaitTasks();
-    Site.soon(this::limits);
+    eventually(this::limits);
     site.say("usage samples");
-    Site.soon(this::samples);
+    eventually(this::samples);
     site.docker("service rm limited");
     oomKill();
   }
@@ -53,7 +54,8 @@ record LimitChecks(Site site) {
         while [ -d $group ]; do kill -USR1 $pid; sleep 1; done
         kill -CONT $shim
         """);
-    Site.soon(() -> assertThat(site.docker("service ps --no-trunc greedy")).contains("exit (137)"));
+    eventually(
+        () -> assertThat(site.docker("service ps --no-trunc greedy")).contains("exit (137)"));
     assertThat(site.daemon().skep("why", "greedy").orThrow())
         .contains("OOM killer", "out of memory at its limit of 32 MiB");
     site.docker("service rm greedy");

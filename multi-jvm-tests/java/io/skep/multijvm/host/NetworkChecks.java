@@ -2,6 +2,7 @@ package io.skep.multijvm.host;
 
 import static io.skep.multijvm.host.Site.MANAGER;
 import static io.skep.multijvm.host.Site.VM;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.Lan;
@@ -57,16 +58,16 @@ record NetworkChecks(Site site) {
   void check() {
     site.awaitTasks();
     site.say("overlay networks and names");
-    Site.soon(() -> overlay(Kind.PLAIN));
+    eventually(() -> overlay(Kind.PLAIN));
     site.say("encrypted network");
     long before = decrypted();
-    Site.soon(() -> overlay(Kind.ENCRYPTED));
+    eventually(() -> overlay(Kind.ENCRYPTED));
     assertThat(decrypted() - before).isGreaterThan(2 * Long.parseLong(LARGE));
     site.say("routing mesh");
-    Site.soon(this::mesh);
-    Site.soon(this::ownNode);
+    eventually(this::mesh);
+    eventually(this::ownNode);
     site.say("skep net check");
-    Site.soon(this::netCheck);
+    eventually(this::netCheck);
     assertThat(site.vm().run(site.profile().managedDevices()).orThrow().lines())
         .as("the devices that the network service configures")
         .containsExactly("enp0s1");

@@ -1,5 +1,6 @@
 package io.skep.multijvm.host;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
@@ -15,8 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** A swarm of a manager in namespaces and a worker in a virtual machine, on a LAN of their own. */
@@ -75,7 +74,7 @@ final class Site implements AutoCloseable {
     if (!join.err().contains("will continue in the background")) {
       join.orThrow();
     }
-    soon(() -> assertThat(docker("node ls --format {{.Status}}")).isEqualTo("Ready\nReady"));
+    eventually(() -> assertThat(docker("node ls --format {{.Status}}")).isEqualTo("Ready\nReady"));
   }
 
   Profile profile() {
@@ -134,7 +133,7 @@ final class Site implements AutoCloseable {
 
   /** Waits until all services have all their tasks. */
   void awaitTasks() {
-    soon(
+    eventually(
         () ->
             assertThat(docker("service ls --format {{.Name}}={{.Replicas}}").lines())
                 .allMatch(line -> line.matches(".*=(\\d+)/\\1")));
@@ -163,16 +162,6 @@ final class Site implements AutoCloseable {
   Probe outside() {
     String namespace = "--net=" + lan.outside().file();
     return new Probe(script -> new ProcessBuilder("nsenter", namespace, "sh", "-c", script));
-  }
-
-  /** Waits until the assertions hold. */
-  static void soon(ThrowingRunnable assertions) {
-    Awaitility.await()
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(3))
-        .atMost(LIMIT)
-        .untilAsserted(assertions);
   }
 
   /** Reports progress. */

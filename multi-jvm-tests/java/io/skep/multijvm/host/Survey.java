@@ -2,6 +2,7 @@ package io.skep.multijvm.host;
 
 import static io.skep.multijvm.host.Site.MANAGER;
 import static io.skep.multijvm.host.Site.VM;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.Lan;
@@ -40,8 +41,8 @@ final class Survey {
     deploy();
     Probe client = site.in(VM, "client");
     Probe outside = site.outside();
-    Site.soon(() -> assertThat(client.ask("tcp far:80")).startsWith("far.1"));
-    Site.soon(() -> assertThat(outside.ask("tcp " + node + ":8010")).startsWith("far.1"));
+    eventually(() -> assertThat(client.ask("tcp far:80")).startsWith("far.1"));
+    eventually(() -> assertThat(outside.ask("tcp " + node + ":8010")).startsWith("far.1"));
 
     site.say("connections that fall silent");
     Executor thread = Thread.ofPlatform().daemon()::start;
@@ -198,12 +199,12 @@ final class Survey {
 
   private void ingress(String options) {
     site.docker("service rm " + site.docker("service ls -q").replace('\n', ' '));
-    Site.soon(() -> assertThat(site.engine(VM).lines("ps", "-aq")).isEmpty());
+    eventually(() -> assertThat(site.engine(VM).lines("ps", "-aq")).isEmpty());
     ProcessBuilder removal = site.swarm().prepare("network", "rm", "ingress");
     removal.command().addAll(0, List.of("sh", "-c", "echo y | \"$@\"", "confirmed"));
-    Site.soon(() -> Ran.of(Site.LIMIT, removal).orThrow());
+    eventually(() -> Ran.of(Site.LIMIT, removal).orThrow());
     for (String each : List.of(VM, MANAGER)) {
-      Site.soon(() -> assertThat(site.engine(each).ok("network", "ls")).doesNotContain("ingress"));
+      eventually(() -> assertThat(site.engine(each).ok("network", "ls")).doesNotContain("ingress"));
     }
     site.docker("network create -d overlay --ingress --subnet 10.0.0.0/24 " + options + " ingress");
     site.serve("alone", VM, "-p 8040:80");

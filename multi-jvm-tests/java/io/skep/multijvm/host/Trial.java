@@ -1,6 +1,7 @@
 package io.skep.multijvm.host;
 
 import static io.skep.multijvm.host.Site.VM;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -28,7 +29,7 @@ record Trial(Site site) {
     site.say("reboot");
     List<String> before = tasks();
     site.vm().reboot();
-    Site.soon(() -> assertThat(tasks()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before));
+    eventually(() -> assertThat(tasks()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before));
     networks.check();
     for (String task : before) {
       assertThat(site.daemon().skep("why", task).orThrow()).contains("with its engine or host");

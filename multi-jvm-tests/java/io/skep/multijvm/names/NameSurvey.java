@@ -8,7 +8,6 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.xbill.DNS.Section;
  * addresses, which differ between swarms, are replaced by words such as {@code mq.1@back}.
  */
 final class NameSurvey {
-  static final Duration SOON = Duration.ofMinutes(5);
 
   private static final List<String> TYPES =
       List.of("A", "AAAA", "MX", "TXT", "SRV", "CNAME", "SOA");

@@ -1,11 +1,10 @@
 package io.skep.multijvm.names;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Lan;
-import java.time.Duration;
 import java.util.List;
 
 /** Services and plain containers with every kind of name, on the hosts h0 and h1. */
@@ -82,7 +81,6 @@ final class NamedContainers {
     docker(1, "run -d --network local --network-alias mq --name left" + IDLE);
     docker(1, "network connect back left");
     await()
-        .atMost(NameSurvey.SOON)
         .ignoreExceptions()
         .until(() -> nodes.get(1).run("exec", "left", "nslookup", "-type=a", "rr.").exit() == 0);
     docker(1, "network disconnect back left");
@@ -90,8 +88,6 @@ final class NamedContainers {
 
   private void awaitConvergence() {
     await()
-        .atMost(NameSurvey.SOON)
-        .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () ->
                 assertThat(docker(0, "service ls --format {{.Name}}:{{.Replicas}}").lines())
@@ -100,8 +96,6 @@ final class NamedContainers {
 
   private void awaitState(String service, String state) {
     await()
-        .atMost(NameSurvey.SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(docker(0, "service ps --format {{.CurrentState}} " + service))

@@ -1,14 +1,13 @@
 package io.skep.multijvm.names;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +70,6 @@ final class Surroundings implements AutoCloseable {
     service("self --network back --dns 127.0.0.1");
     service("far --network back --dns " + OWN_SERVER);
     await()
-        .atMost(NameSurvey.SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () ->
                 assertThat(docker(0, "service ls --format {{.Replicas}}").lines())

@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +64,7 @@ final class SurroundingsLikeSwarmTest {
       Path servers = host.folder().resolve("resolv.conf");
       Files.writeString(servers, "nameserver " + Lan.OUTSIDE + "\n");
       List<String> mount = List.of("mount", "--bind", servers.toString(), "/etc/resolv.conf");
-      Ran.of(Duration.ofMinutes(1), host.inside(mount)).orThrow();
+      Ran.of(host.inside(mount)).orThrow();
     }
     List<DockerCli> nodes = hosts.stream().map(api).toList();
     TwoHosts.formSwarm(hosts, nodes);

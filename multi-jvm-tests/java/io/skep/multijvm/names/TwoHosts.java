@@ -1,5 +1,7 @@
 package io.skep.multijvm.names;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
@@ -10,8 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
-import org.awaitility.Awaitility;
 
 /** The hosts h0 and h1, on which Docker Swarm and Skep are asked the same things. */
 final class TwoHosts {
@@ -46,12 +46,7 @@ final class TwoHosts {
   /** Asks until the answers are the same twice, and leaves them in {@code target/NAME.txt}. */
   static Map<String, String> settled(String name, Callable<Map<String, String>> survey)
       throws IOException {
-    AtomicReference<Map<String, String>> last = new AtomicReference<>(Map.of());
-    Map<String, String> answers =
-        Awaitility.await(name)
-            .atMost(NameSurvey.SOON)
-            .pollInterval(Duration.ofSeconds(10))
-            .until(survey, now -> now.equals(last.getAndSet(now)));
+    Map<String, String> answers = await(name).untilSteady(Duration.ofSeconds(10), survey);
     Files.write(
         Path.of("target", name + ".txt"),
         answers.entrySet().stream().map(each -> each.getKey() + " = " + each.getValue()).toList());

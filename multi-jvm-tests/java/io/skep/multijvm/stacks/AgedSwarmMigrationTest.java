@@ -1,7 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.spec.DataHosts;
@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class AgedSwarmMigrationTest {
-  private static final Duration SOON = Duration.ofMinutes(3);
   private static final Duration STEADY = Duration.ofSeconds(8);
   private static final long SEED = Long.getLong("migration.seed", 1);
   private static final Pattern COMMAND = Pattern.compile("'docker ([^']+)'");
@@ -81,13 +80,11 @@ final class AgedSwarmMigrationTest {
       swarm.plan();
       swarm.move();
       await()
-          .atMost(SOON)
           .during(STEADY)
           .untilAsserted(
               () -> assertThat(running()).as("in Skep, seed %d", SEED).isEqualTo(before));
       swarm.moveBack();
       await()
-          .atMost(SOON)
           .during(STEADY)
           .untilAsserted(() -> assertThat(running()).as("back, seed %d", SEED).isEqualTo(before));
       assertThat(jobRuns()).isEqualTo(jobRuns).isPositive();
@@ -188,16 +185,12 @@ final class AgedSwarmMigrationTest {
 
   private void update(String name, String options) {
     await()
-        .atMost(SOON)
         .until(() -> swarm.docker().run(words("service update -d " + options + name)).exit() == 0);
     awaitUpdate(name);
   }
 
   private void awaitUpdate(String name) {
     await()
-        .atMost(SOON)
-        .pollDelay(Duration.ofSeconds(2))
-        .pollInterval(Duration.ofSeconds(2))
         .until(
             () ->
                 !docker("service inspect " + name)
@@ -274,9 +267,7 @@ final class AgedSwarmMigrationTest {
   private Map<String, Long> steady() {
     AtomicReference<Map<String, Long>> last = new AtomicReference<>(Map.of());
     await()
-        .atMost(SOON)
         .during(STEADY)
-        .pollInterval(Duration.ofSeconds(2))
         .until(
             () -> {
               Map<String, Long> now = running();

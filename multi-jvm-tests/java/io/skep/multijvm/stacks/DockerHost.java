@@ -1,5 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
@@ -9,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.awaitility.Awaitility;
 
 /** A host whose engine is the orchestrator too. */
 record DockerHost(EngineHost machine) implements Host {
@@ -25,7 +26,7 @@ record DockerHost(EngineHost machine) implements Host {
         mount --bind /run/outside.conf "$file"
         """
             .formatted(Lan.OUTSIDE);
-    Ran.of(Site.LIMIT, machine.inside(List.of("sh", "-ec", script))).orThrow();
+    Ran.of(machine.inside(List.of("sh", "-ec", script))).orThrow();
     return new DockerHost(machine);
   }
 
@@ -53,7 +54,7 @@ record DockerHost(EngineHost machine) implements Host {
   public void restartEngine() {
     ProcessHandle engine = machine.engineProcess().orElseThrow();
     engine.destroy();
-    Awaitility.await("the end of the engine").atMost(Site.LIMIT).until(() -> !engine.isAlive());
+    await("the end of the engine").until(() -> !engine.isAlive());
     machine.startEngine();
   }
 

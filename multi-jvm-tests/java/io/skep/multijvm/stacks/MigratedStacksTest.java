@@ -1,5 +1,6 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,7 +12,6 @@ import io.skep.tiers.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 45, unit = TimeUnit.MINUTES) // the first run downloads packages
 final class MigratedStacksTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   /** One Sentinel is no quorum, also in Docker Swarm. */
   private static final String NEEDS_SEVERAL_HOSTS = "redis: usable Sentinels";
@@ -108,7 +106,7 @@ final class MigratedStacksTest {
         Files.writeString(swarm.machine(swarm.first()).folder().resolve("stack.yaml"), text);
     ProcessBuilder deploy =
         swarm.docker().prepare("stack", "deploy", "--resolve-image=never", "-c", "-", stack.name());
-    Ran.of(Site.LIMIT, deploy.directory(folder.toFile()).redirectInput(file.toFile())).orThrow();
+    Ran.of(deploy.directory(folder.toFile()).redirectInput(file.toFile())).orThrow();
   }
 
   private static Map<String, List<String>> slots(MovingSwarm swarm, List<Service> services) {
@@ -158,10 +156,7 @@ final class MigratedStacksTest {
     String script = Answers.filled(check.run(), values);
     String stated = Answers.filled(check.right(), values);
     String right = swarm.others().isEmpty() ? stated.replace(" w1=w1 w2=w2", "") : stated;
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofSeconds(2))
-        .pollInSameThread()
+    await()
         .untilAsserted(
             () -> {
               Stream<Ran> clients =

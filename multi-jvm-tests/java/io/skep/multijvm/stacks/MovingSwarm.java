@@ -1,5 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.testbed.DockerCli;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.awaitility.Awaitility;
 
 /** A Docker Swarm whose hosts have Skep installed, and the commands that move it. */
 final class MovingSwarm implements AutoCloseable {
@@ -64,9 +65,7 @@ final class MovingSwarm implements AutoCloseable {
   }
 
   void updateNode(String name, String option) {
-    Awaitility.await()
-        .atMost(LIMIT)
-        .until(() -> docker().run("node", "update", option, name).exit() == 0);
+    await().until(() -> docker().run("node", "update", option, name).exit() == 0);
   }
 
   /** Turns a worker off for good, and waits until Docker Swarm counts it as down. */
@@ -74,8 +73,7 @@ final class MovingSwarm implements AutoCloseable {
     daemons.remove(name).kill9();
     machine(name).powerOff();
     names.remove(name);
-    Awaitility.await()
-        .atMost(LIMIT)
+    await()
         .until(
             () -> docker().ok("node", "inspect", "-f", "{{.Status.State}}", name).equals("down"));
   }

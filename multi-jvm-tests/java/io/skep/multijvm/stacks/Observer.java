@@ -1,24 +1,18 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import io.skep.testbed.Wait;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
-import org.awaitility.Awaitility;
 
 /** Waits until the stacks have come to rest after a step, and collects the facts. */
 final class Observer {
-  private static final Duration REST_LIMIT = Duration.ofMinutes(5);
-
-  /** How long programs may take, once their tasks run, to give the right answers. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Site site;
   private final List<Stack> stacks;
@@ -36,10 +30,7 @@ final class Observer {
   /** Begins anew if a container ends meanwhile, so that all facts are about the same ones. */
   List<Fact> after(Step step, int release) {
     List<Fact> facts = Collections.synchronizedList(new ArrayList<>());
-    Awaitility.await("the stacks at rest after " + step)
-        .atMost(REST_LIMIT)
-        .pollInterval(PAUSE)
-        .pollInSameThread()
+    await("the stacks at rest after " + step)
         .untilAsserted(
             () -> {
               facts.clear();
@@ -52,7 +43,7 @@ final class Observer {
   }
 
   private List<Fact> look(Stack stack, Step step, int release, Snapshot now) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + Wait.TIMEOUT.toNanos();
     BooleanSupplier hopeless =
         () ->
             System.nanoTime() - deadline > 0
@@ -72,12 +63,7 @@ final class Observer {
   }
 
   private static List<Fact> untilRight(Callable<List<Fact>> look, BooleanSupplier hopeless) {
-    return Awaitility.await()
-        .atMost(REST_LIMIT)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(PAUSE.multipliedBy(2))
-        .pollInSameThread()
-        .dontCatchUncaughtExceptions()
+    return await()
         .until(look, facts -> facts.stream().noneMatch(Fact::wrong) || hopeless.getAsBoolean());
   }
 }

@@ -50,7 +50,7 @@ record PackageHost(SystemdHost machine) implements Host {
   }
 
   private DockerCli client(String socket) {
-    return new DockerCli(URI.create("unix://" + root() + socket), Site.LIMIT);
+    return new DockerCli(URI.create("unix://" + root() + socket));
   }
 
   @Override

@@ -29,8 +29,7 @@ final class ProjectHost implements AutoCloseable {
   /** Gives the host the images and the folders of the projects, and their external networks. */
   void prepare(List<Project> projects, Images images) {
     images.load(Site.MANAGER, plain.engine());
-    Ran.of(Site.LIMIT, List.of("cp", "-r", Project.FOLDER.toString(), folder().toString()))
-        .orThrow();
+    Ran.of(List.of("cp", "-r", Project.FOLDER.toString(), folder().toString())).orThrow();
     projects.stream()
         .flatMap(project -> project.externalNetworks().stream())
         .distinct()

@@ -1,8 +1,10 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
-import java.time.Duration;
+import io.skep.testbed.Wait;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +14,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** Waits until a project on one host has come to rest after a step, and collects the facts. */
 final class ProjectObserver {
-  /** How long containers may take to run, and then their programs to give the right answers. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final Pattern ADDRESS =
       Pattern.compile("\\b(10|100|169|172|192|198)(\\.\\d+){3}(/\\d+)?");
@@ -137,16 +136,11 @@ final class ProjectObserver {
   }
 
   private static long patience() {
-    return System.nanoTime() + PATIENCE.toNanos();
+    return System.nanoTime() + Wait.TIMEOUT.toNanos();
   }
 
   private static List<Fact> untilRight(long deadline, Supplier<List<Fact>> look) {
-    return Awaitility.await()
-        .forever()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(2))
-        .pollInSameThread()
-        .dontCatchUncaughtExceptions()
+    return await()
         .until(
             look::get,
             facts -> facts.stream().noneMatch(Fact::wrong) || System.nanoTime() - deadline > 0);

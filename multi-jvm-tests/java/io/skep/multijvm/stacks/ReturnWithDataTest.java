@@ -1,7 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ReturnWithDataTest {
-  private static final Duration SOON = Duration.ofMinutes(3);
 
   /** Longer than Skep takes to find a node down, and to start a {@link #IMPATIENT} slot empty. */
   private static final Duration DELAY = Duration.ofSeconds(40);
@@ -69,7 +68,7 @@ final class ReturnWithDataTest {
       awaitSteady(swarm, List.of("1@w1"));
 
       run(swarm.skep(), "node update --availability=drain w1");
-      await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@m1")::equals);
+      await().until(() -> swarm.slots("db"), List.of("1@m1")::equals);
       run(swarm.skep(), "node update --availability=active w1");
       Ran refused = swarm.run("m1", "back", "--yes");
       assertThat(refused.exit()).isEqualTo(1);
@@ -93,7 +92,7 @@ final class ReturnWithDataTest {
       run(swarm.skep(), IMPATIENT);
 
       CompletableFuture<Ran> first = backLater(swarm, "m1");
-      await().atMost(SOON).until(() -> swarm.slots("db").isEmpty());
+      await().until(() -> swarm.slots("db").isEmpty());
       awaitSteady(swarm, List.of());
       List.of(first, backLater(swarm, "m2"), backLater(swarm, "m3"))
           .forEach(command -> command.join().orThrow());
@@ -113,7 +112,7 @@ final class ReturnWithDataTest {
       swarm.daemon("m2").kill9();
 
       CompletableFuture<Ran> first = backLater(swarm, "m1");
-      await().atMost(SOON).until(() -> first.isDone() || swarm.slots("db").isEmpty());
+      await().until(() -> first.isDone() || swarm.slots("db").isEmpty());
       swarm.daemon("m2").restart();
       CompletableFuture<Ran> second = backLater(swarm, "m2");
       assertThat(first.join().orThrow()).contains("cannot pause Skep's nodes");
@@ -133,13 +132,13 @@ final class ReturnWithDataTest {
           "service create -d --no-resolve-image --init --name=web --constraint=node.hostname==m1 "
               + port
               + " busybox sleep 9999");
-      await().atMost(SOON).until(() -> swarm.slots("web"), List.of("1@m1")::equals);
+      await().until(() -> swarm.slots("web"), List.of("1@m1")::equals);
       createDatabase(swarm, "db", "w1", "--constraint=node.labels.storage==true");
       createDatabase(swarm, "kv", "w1", port);
       migrate(swarm);
       run(swarm.skep(), "service rm web");
       run(swarm.skep(), "node update --label-add=storage=true m1");
-      await().atMost(SOON).until(() -> swarm.slots("web").isEmpty());
+      await().until(() -> swarm.slots("web").isEmpty());
       skep(swarm, "data move --yes db.1 --to m1");
       skep(swarm, "data move --yes kv.1 --to m1");
 
@@ -167,7 +166,7 @@ final class ReturnWithDataTest {
         "service create -d --no-resolve-image --init --name=%s --mount=src=%s,dst=/data %s"
                 .formatted(name, name, option)
             + " busybox httpd -f -h /data");
-    await().atMost(SOON).until(() -> swarm.slots(name), List.of("1@" + host)::equals);
+    await().until(() -> swarm.slots(name), List.of("1@" + host)::equals);
     swarm.in(swarm.containers(name).getFirst(), "echo row >/data/rows").orThrow();
   }
 
@@ -177,20 +176,13 @@ final class ReturnWithDataTest {
   }
 
   private static void awaitData(MovingSwarm swarm, String service, String host) {
-    await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> swarm.slots(service), List.of("1@" + host)::equals);
+    await().until(() -> swarm.slots(service), List.of("1@" + host)::equals);
     assertThat(swarm.in(swarm.containers(service).getFirst(), "cat /data/rows").orThrow())
         .contains("row");
   }
 
   private static void awaitSteady(MovingSwarm swarm, List<String> slots) {
-    await()
-        .during(DELAY)
-        .atMost(DELAY.multipliedBy(2))
-        .pollInterval(Duration.ofSeconds(2))
-        .until(() -> swarm.slots("db"), slots::equals);
+    await().during(DELAY).until(() -> swarm.slots("db"), slots::equals);
   }
 
   private static CompletableFuture<Ran> backLater(MovingSwarm swarm, String host) {

@@ -1,5 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.Lan;
 import io.skep.testbed.NetworkNamespace;
@@ -7,15 +9,12 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.awaitility.Awaitility;
 
 /** A swarm of a manager and two workers, and a client outside of it. */
 final class Site implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofMinutes(3);
   static final String MANAGER = "m1";
 
   /** The worker that has the data, and to which things happen. */
@@ -61,8 +60,7 @@ final class Site implements AutoCloseable {
                     "--advertise-addr",
                     lan.address(name),
                     manager));
-    Awaitility.await("three ready nodes")
-        .atMost(LIMIT)
+    await("three ready nodes")
         .until(
             () ->
                 manager()
@@ -85,8 +83,7 @@ final class Site implements AutoCloseable {
 
   /** Tries again if the node changes between the client's read and its write. */
   void updateNode(String name, String option) {
-    Awaitility.await()
-        .atMost(LIMIT)
+    await()
         .until(
             () -> manager().run("node", "update", option, name),
             ran -> !ran.err().contains("out of sequence"))
@@ -101,7 +98,6 @@ final class Site implements AutoCloseable {
   static Ran runIn(NetworkNamespace network, String script) {
     String path = "PATH=" + System.getenv("PATH");
     return Ran.of(
-        LIMIT,
         List.of("nsenter", "--net=" + network.file(), "env", "-i", path, "sh", "-c", script));
   }
 

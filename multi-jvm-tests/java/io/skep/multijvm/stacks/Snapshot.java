@@ -116,7 +116,7 @@ record Snapshot(Map<String, JsonNode> services, Map<String, List<Task>> tasks) {
     List<String> curl =
         List.of("curl", "-fsS", "--unix-socket", api.host().getPath(), "http://localhost" + path);
     try {
-      return JSON.readTree(Ran.of(Site.LIMIT, curl).orThrow());
+      return JSON.readTree(Ran.of(curl).orThrow());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -73,6 +73,6 @@ record Stack(String name, List<Service> services, List<Check> checks) {
     ProcessBuilder deploy =
         manager.prepare("stack", "deploy", "--resolve-image=never", "-c", file, name);
     deploy.environment().put("RELEASE", Integer.toString(release));
-    Ran.of(Site.LIMIT, deploy).orThrow();
+    Ran.of(deploy).orThrow();
   }
 }

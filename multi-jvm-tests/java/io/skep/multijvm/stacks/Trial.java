@@ -1,5 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.awaitility.Awaitility;
 
 /** Puts stacks through steps on one side, and records what is seen after each. */
 final class Trial {
@@ -98,8 +99,7 @@ final class Trial {
   }
 
   private void awaitNode(Service service) {
-    Awaitility.await("a node for " + service.name())
-        .atMost(Site.LIMIT)
+    await("a node for " + service.name())
         .until(
             () ->
                 site.manager()

@@ -1,7 +1,7 @@
 package io.skep.multijvm.stacks;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.DockerCli;
@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 25, unit = TimeUnit.MINUTES)
 final class WholeSwarmMigrationTest {
-  private static final Duration SOON = Duration.ofMinutes(4);
   private static final String WRITE = "echo row >>/data/rows; ";
 
   /** Fails unless its database answers at its start. */
@@ -56,9 +54,7 @@ final class WholeSwarmMigrationTest {
           "cold",
           "--constraint=node.hostname==m2 --mount=src=cold,dst=/data",
           WRITE + "exec sleep 9999");
-      await()
-          .atMost(SOON)
-          .until(() -> swarm.slots("kv").size() == 3 && swarm.slots("cold").size() == 1);
+      await().until(() -> swarm.slots("kv").size() == 3 && swarm.slots("cold").size() == 1);
       docker.ok(
           "service", "update", "-d", "--replicas=0", "--constraint-rm=node.hostname==m2", "cold");
       swarm
@@ -106,15 +102,13 @@ final class WholeSwarmMigrationTest {
       assertThat(swarm.in("w1 plain", "wget -qO- db/rows | wc -l").orThrow().strip())
           .isEqualTo("2");
       skep.ok("service", "scale", "-d", "cold=1");
-      await().atMost(SOON).until(() -> swarm.slots("cold"), List.of("1@m2")::equals);
+      await().until(() -> swarm.slots("cold"), List.of("1@m2")::equals);
 
       // A worker that went back while its managers still ran Skep lost its state.
       killAt(swarm.migrate("w1", List.of("back", "--yes")), "Waiting for 'skep migrate back' on");
       killAt(swarm.migrate("m1", List.of("back", "--yes")), "has left Skep");
       swarm.moveBack();
-      await()
-          .atMost(SOON)
-          .until(() -> swarm.slots("kv").size() == 3 && !swarm.slots("db").isEmpty());
+      await().until(() -> swarm.slots("kv").size() == 3 && !swarm.slots("db").isEmpty());
       assertThat(swarm.slots("db")).containsExactly("1@w1");
       assertThat(swarm.slots("kv")).isEqualTo(slots);
       // An engine that left together with its last peer came back without overlay networks.
@@ -125,7 +119,6 @@ final class WholeSwarmMigrationTest {
       assertThat(docker.lines("network", "ls", "--format={{.Name}}"))
           .noneMatch(name -> name.startsWith("skep-migration"));
       await()
-          .atMost(SOON)
           .until(
               () -> swarm.in("w1 plain", "wget -qO- db/rows | wc -l").out().strip(), "3"::equals);
     }
@@ -137,14 +130,12 @@ final class WholeSwarmMigrationTest {
       swarm.start();
       DockerCli docker = swarm.docker();
       Ran.of(
-              SOON,
               docker
                   .prepare("network", "rm", "ingress")
                   .redirectInput(
                       Files.writeString(swarm.file().resolveSibling("yes"), "y\n").toFile()))
           .orThrow();
       await()
-          .atMost(SOON)
           .until(
               () ->
                   docker
@@ -208,7 +199,7 @@ final class WholeSwarmMigrationTest {
           .daemon("m1")
           .skep("import-swarm", "--from=" + swarm.file(), "--key=" + key, "--service=seed", "--yes")
           .orThrow();
-      await().atMost(SOON).until(() -> skep.ok("service", "ps", "seed").contains("Complete"));
+      await().until(() -> skep.ok("service", "ps", "seed").contains("Complete"));
     }
   }
 
@@ -222,9 +213,8 @@ final class WholeSwarmMigrationTest {
       String moved =
           "-d --label-add=io.skep.data.move=freely --constraint-add=node.hostname==w1 db";
       swarm.skep().ok(("service update " + moved).split(" ", -1));
-      await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@w1")::equals);
+      await().until(() -> swarm.slots("db"), List.of("1@w1")::equals);
       await()
-          .atMost(SOON)
           .until(
               () -> swarm.skep().ok("service", "ps", "db"),
               it -> it.matches("(?s).* w1 +Running +Running.*"));
@@ -235,7 +225,7 @@ final class WholeSwarmMigrationTest {
           .endsWith("/0");
       swarm.run("w1", "back", "--yes").orThrow();
       swarm.run("m1", "back", "--yes").orThrow();
-      await().atMost(SOON).until(() -> swarm.slots("db"), List.of("1@w1")::equals);
+      await().until(() -> swarm.slots("db"), List.of("1@w1")::equals);
       assertThat(swarm.run("m1", "back", "--yes").out()).contains("This host is in Docker Swarm");
     }
   }
@@ -284,7 +274,7 @@ final class WholeSwarmMigrationTest {
       swarm.start();
       Path secrets = deployShop(swarm, "m1");
       swarm.updateNode("w1", "--availability=drain");
-      await().atMost(SOON).until(() -> swarm.engine("w1").ok("ps", "-q").isEmpty());
+      await().until(() -> swarm.engine("w1").ok("ps", "-q").isEmpty());
       swarm.engine("w1").ok("swarm", "leave");
       DockerCli skep = swarm.daemon("w1").docker();
       skep.ok("swarm", "init", "--advertise-addr", swarm.address("w1"));
@@ -297,7 +287,6 @@ final class WholeSwarmMigrationTest {
           .contains("it is the last manager")
           .containsPattern("create +service +db +stays with its data on m1");
       await()
-          .atMost(SOON)
           .until(
               () ->
                   skep.ok("service", "ps", "--no-trunc", "web").contains("waiting for service db"));
@@ -332,9 +321,7 @@ final class WholeSwarmMigrationTest {
         "--network=back --mount=src=data,dst=/data --health-cmd=ls\t/tmp/up --health-interval=1s --health-start-period=1m --constraint="
             + there,
         WRITE + "sleep 3; (sleep 1; touch /tmp/up) & exec httpd -f -h /data");
-    await()
-        .atMost(SOON)
-        .until(() -> docker.ok("service", "ls", "--format={{.Replicas}}").equals("1/1"));
+    await().until(() -> docker.ok("service", "ls", "--format={{.Replicas}}").equals("1/1"));
     docker.ok("service", "update", "-d", "--constraint-rm=" + there, "db");
     create(
         docker,
@@ -356,8 +343,6 @@ final class WholeSwarmMigrationTest {
 
   private static String page(MovingSwarm swarm, String host) {
     return await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> swarm.fromOutside("curl -sm 2 " + swarm.address(host) + ":8080").out().strip(),
             text -> !text.isEmpty())
@@ -400,7 +385,7 @@ final class WholeSwarmMigrationTest {
       try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
         boolean found = lines.lines().anyMatch(line -> said.add(line) && line.contains(words));
         process.descendants().forEach(ProcessHandle::destroyForcibly);
-        await().atMost(SOON).until(() -> !process.isAlive());
+        await().until(() -> !process.isAlive());
         assertThat(found).as("'%s' in %s", words, said).isTrue();
       }
     } catch (IOException e) {

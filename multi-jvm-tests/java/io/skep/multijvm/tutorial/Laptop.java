@@ -1,6 +1,6 @@
 package io.skep.multijvm.tutorial;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import io.skep.multijvm.stacks.StandIns;
 import io.skep.testbed.ComposeTools;
@@ -68,7 +68,7 @@ final class Laptop implements AutoCloseable {
         .orThrow();
     String root =
         "curl -fs --cacert ~/pebble.crt -o ~/root.crt https://" + host.address() + ":15000/roots/0";
-    await().atMost(LIMIT).until(() -> run(root).exit() == 0);
+    await().until(() -> run(root).exit() == 0);
   }
 
   /** Starts to make the stand-ins for Docker Hub's images, which takes minutes the first time. */

@@ -1,14 +1,13 @@
 package io.skep.multijvm.tutorial;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
@@ -17,7 +16,6 @@ import java.util.regex.Pattern;
 /** Follows the tutorial as its reader does, with the addresses of a {@link Lan}. */
 final class Reader {
   static final List<String> HOSTS = List.of("host1", "host2", "host3");
-  static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Pattern TOKEN = Pattern.compile("SWMTKN-\\S+");
 
@@ -40,7 +38,7 @@ final class Reader {
     for (String host : command.host().equals(Command.ALL) ? HOSTS : List.of(command.host())) {
       System.out.println(host + "$ " + command.script());
       if (command.onlyReads()) {
-        await().atMost(LIMIT).untilAsserted(() -> run(host, command));
+        await().untilAsserted(() -> run(host, command));
       } else {
         run(host, command);
       }
@@ -56,7 +54,7 @@ final class Reader {
     if (ran.out().contains("will continue in the background")) {
       // On a busy machine, a join may take longer than the client waits.
       String state = "docker info -f '{{.Swarm.LocalNodeState}}'";
-      await().atMost(LIMIT).until(() -> shell.apply(host, state).out().strip().equals("active"));
+      await().until(() -> shell.apply(host, state).out().strip().equals("active"));
       return;
     }
     String output = ran.orThrow();

@@ -1,7 +1,7 @@
 package io.skep.multijvm.tutorial;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.json.PlainJson;
@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class SourceToHttpsTest {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String PAGE = "https://" + Laptop.DOMAIN;
   private static final String DEPLOY = "skep deploy --build --yes notes";
 
@@ -101,13 +99,13 @@ final class SourceToHttpsTest {
       DockerCli joining = daemon(name).docker();
       // On a busy machine, a join goes on after its client has stopped waiting.
       var _ = joining.run("swarm", "join", "--token", token, first.address() + ":2377");
-      await().atMost(LIMIT).until(() -> joining.run("node", "ls").exit() == 0);
+      await().until(() -> joining.run("node", "ls").exit() == 0);
     }
     Files.writeString(first.folder().resolve("keys"), laptop.publicKey());
     String context =
         "cd %s; export DOCKER_CONFIG=$PWD/user SKEP_NO_BUILD=1; %s context --host %s\n"
             .formatted(first.folder(), Path.of("skep").toAbsolutePath(), daemon("host1").uri());
-    Ran.of(LIMIT, first.inside(List.of("sh", "-ec", context + SSHD))).orThrow();
+    Ran.of(first.inside(List.of("sh", "-ec", context + SSHD))).orThrow();
     type(laptop, "docker context create prod --docker host=ssh://root@" + first.address());
     type(laptop, "docker context use prod");
   }
@@ -152,27 +150,24 @@ final class SourceToHttpsTest {
     AtomicBoolean isOver = new AtomicBoolean();
     Thread writer = Thread.ofVirtual().start(() -> write(laptop, committed, isOver));
     try {
-      await().atMost(LIMIT).until(() -> committed.size() >= 5);
+      await().until(() -> committed.size() >= 5);
       // The copy must last long enough to be interrupted.
       Reader.HOSTS.forEach(name -> lan.slow(name, 80_000));
       CompletableFuture<Ran> drain =
           CompletableFuture.supplyAsync(
               () -> laptop.run("skep drain --move-data --yes " + from), Thread::startVirtualThread);
       SkepDaemon leader = daemon(leader());
-      await()
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofMillis(200))
-          .until(() -> drain.isDone() || isInMidCopy());
+      await().until(() -> drain.isDone() || isInMidCopy());
       assertThat(drain).as("the drain before the leader is killed").isNotDone();
       leader.kill9();
       lan.heal();
       leader.restart();
       // The command may have lost its manager, while the move goes on.
       System.out.println(drain.join());
-      await().atMost(LIMIT).until(() -> move().path("phase").asText().matches("done|failed"));
+      await().until(() -> move().path("phase").asText().matches("done|failed"));
       assertThat(move().path("phase").asText()).as("%s", move()).isEqualTo("done");
       int before = committed.size();
-      await().atMost(LIMIT).until(() -> committed.size() >= before + 5);
+      await().until(() -> committed.size() >= before + 5);
     } finally {
       isOver.set(true);
       writer.join();
@@ -203,14 +198,13 @@ final class SourceToHttpsTest {
     String home = nodesOf("notes_proxy").getFirst();
     type(laptop, "skep drain " + home);
     await()
-        .atMost(LIMIT)
         .until(
             () ->
                 swarm()
                     .ok("service", "ps", "--no-trunc", "notes_proxy")
                     .contains("waiting for " + home));
     type(laptop, "docker node update --availability active " + home);
-    await().atMost(LIMIT).until(() -> nodesOf("notes_proxy").equals(List.of(home)));
+    await().until(() -> nodesOf("notes_proxy").equals(List.of(home)));
     awaitPage(laptop);
 
     type(laptop, "skep drain --move-data --yes " + home);
@@ -227,7 +221,7 @@ final class SourceToHttpsTest {
   }
 
   private static void awaitPage(Laptop laptop) {
-    await().atMost(LIMIT).untilAsserted(() -> laptop.run("curl -fsS -m 5 " + PAGE).orThrow());
+    await().untilAsserted(() -> laptop.run("curl -fsS -m 5 " + PAGE).orThrow());
   }
 
   /** Asks often enough to reach each task. */
@@ -254,7 +248,7 @@ final class SourceToHttpsTest {
   /** Returns the newest move; a missing node while there is none, or no leader. */
   private JsonNode move() throws IOException {
     String socket = daemon("host1").uri().getPath();
-    Ran moves = Ran.of(LIMIT, List.of("curl", "-s", "--unix-socket", socket, "skep/skep/v1/moves"));
+    Ran moves = Ran.of(List.of("curl", "-s", "--unix-socket", socket, "skep/skep/v1/moves"));
     return PlainJson.MAPPER.readTree(moves.out()).at("/moves/0");
   }
 

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -53,7 +52,6 @@ final class SchemaFieldsTest {
       assumeTrue(Ran.isOnPath("npm"), "npm is not installed");
       Files.createDirectories(SDK);
       Ran.of(
-              Duration.ofMinutes(4),
               List.of(
                   "npm",
                   "install",

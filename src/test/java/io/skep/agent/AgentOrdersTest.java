@@ -1,8 +1,8 @@
 package io.skep.agent;
 
 import static io.skep.model.spec.TaskState.RUNNING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.memory.Call.Operation;
@@ -136,7 +136,7 @@ final class AgentOrdersTest extends AgentBench {
     Path pipe = folder.resolve("term.new");
     try (TestDispatcher manager = dispatcher()) {
       assertThat(appliedAfterSession(manager, 0, 10, 1)).isEqualTo(1);
-      Ran.of(Duration.ofMinutes(1), List.of("mkfifo", pipe.toString())).orThrow();
+      Ran.of(List.of("mkfifo", pipe.toString())).orThrow();
       assertThat(appliedAfterSession(manager, 7, 20, 2)).isEqualTo(2);
       long ofDeposedLeader = appliedAfterSession(manager, 6, 30, 3);
       try (InputStream written = Files.newInputStream(pipe)) {

@@ -7,8 +7,8 @@ import static io.skep.model.spec.TaskState.READY;
 import static io.skep.model.spec.TaskState.RUNNING;
 import static io.skep.model.spec.TaskState.SHUTDOWN;
 import static io.skep.model.spec.TaskState.STARTING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.memory.Call;

@@ -7,9 +7,9 @@ import static io.skep.model.spec.TaskState.REJECTED;
 import static io.skep.model.spec.TaskState.RUNNING;
 import static io.skep.model.spec.TaskState.SHUTDOWN;
 import static io.skep.model.spec.TaskState.STARTING;
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.memory.Call.Operation;
 import io.skep.model.NodeId;

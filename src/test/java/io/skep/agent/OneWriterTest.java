@@ -2,8 +2,8 @@ package io.skep.agent;
 
 import static io.skep.model.spec.TaskState.RUNNING;
 import static io.skep.model.spec.TaskState.SHUTDOWN;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;

@@ -13,6 +13,7 @@ import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.TaskOutput;
 import io.skep.protocol.TaskReport;
+import io.skep.testbed.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,8 +44,6 @@ public final class TestDispatcher implements AutoCloseable {
           Duration.ofSeconds(5),
           8,
           64);
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final ActorTestKit kit;
   private final TestProbe<DispatcherMessage> dispatcher;
@@ -124,9 +123,9 @@ public final class TestDispatcher implements AutoCloseable {
   }
 
   private DispatcherMessage awaitMessage(Predicate<DispatcherMessage> wanted) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + Wait.TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
-      DispatcherMessage message = dispatcher.receiveMessage(PATIENCE);
+      DispatcherMessage message = dispatcher.receiveMessage(Wait.TIMEOUT);
       if (wanted.test(message)) {
         return message;
       }
@@ -153,7 +152,7 @@ public final class TestDispatcher implements AutoCloseable {
   public TaskStatus untilAny(AssignedTask task, TaskState... states) {
     Set<TaskState> wanted = Set.of(states);
     int read = 0;
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + Wait.TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
       while (read < seen.size()) {
         TaskReport report = seen.get(read);
@@ -163,14 +162,14 @@ public final class TestDispatcher implements AutoCloseable {
         }
         read++;
       }
-      note(dispatcher.receiveMessage(PATIENCE));
+      note(dispatcher.receiveMessage(Wait.TIMEOUT));
     }
     throw new AssertionError("never " + wanted + ": " + seen);
   }
 
   /** Waits until the task is reported with an error that contains this text, and returns it. */
   public String untilError(AssignedTask task, String part) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + Wait.TIMEOUT.toNanos();
     while (System.nanoTime() < end) {
       for (TaskReport report : seen) {
         String error = report.status().err();
@@ -178,7 +177,7 @@ public final class TestDispatcher implements AutoCloseable {
           return error;
         }
       }
-      note(dispatcher.receiveMessage(PATIENCE));
+      note(dispatcher.receiveMessage(Wait.TIMEOUT));
     }
     throw new AssertionError("never " + part + ": " + seen);
   }
@@ -188,7 +187,7 @@ public final class TestDispatcher implements AutoCloseable {
     TestProbe<DispatcherMessage.Answer> leader = kit.createTestProbe();
     AgentQuestion question = new AgentQuestion.ReadOutput(task.id(), task.name());
     agent.tell(new AgentMessage.Ask(1, question, leader.getRef()));
-    return ((AgentAnswer.Output) leader.receiveMessage(PATIENCE).answer()).output();
+    return ((AgentAnswer.Output) leader.receiveMessage(Wait.TIMEOUT).answer()).output();
   }
 
   /** Returns all states reported for the task, in order. */
@@ -210,7 +209,7 @@ public final class TestDispatcher implements AutoCloseable {
 
   /** Stops the agent abruptly, like a crash of the daemon; its data on disk stays. */
   public void crash() {
-    kit.stop(agent, PATIENCE);
+    kit.stop(agent, Wait.TIMEOUT);
   }
 
   @Override

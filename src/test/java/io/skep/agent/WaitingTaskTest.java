@@ -1,7 +1,7 @@
 package io.skep.agent;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.Engine;

@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -15,7 +16,6 @@ import io.skep.testdata.Specs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
@@ -115,13 +115,7 @@ final class LoggedSwarmEventsTest {
   }
 
   private List<String> past(Instant since, Instant until) {
-    return events
-        .past(since, until)
-        .runWith(Sink.seq(), ACTORS.system())
-        .toCompletableFuture()
-        .orTimeout(30, TimeUnit.SECONDS)
-        .join()
-        .stream()
+    return await(events.past(since, until).runWith(Sink.seq(), ACTORS.system())).stream()
         .map(LoggedSwarmEventsTest::text)
         .toList();
   }
@@ -140,13 +134,7 @@ final class LoggedSwarmEventsTest {
   }
 
   private static String any(SinkQueueWithCancel<SwarmEvent> following) {
-    return following
-        .pull()
-        .toCompletableFuture()
-        .orTimeout(30, TimeUnit.SECONDS)
-        .join()
-        .map(LoggedSwarmEventsTest::text)
-        .orElse("(end)");
+    return await(following.pull()).map(LoggedSwarmEventsTest::text).orElse("(end)");
   }
 
   private static String text(SwarmEvent event) {

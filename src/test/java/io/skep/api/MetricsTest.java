@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -112,7 +113,7 @@ final class MetricsTest extends ApiBench {
   @AfterEach
   void end() {
     actors.terminate();
-    actors.getWhenTerminated().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    await(actors.getWhenTerminated());
   }
 
   private RawClient.Answer ask(String path) throws IOException {

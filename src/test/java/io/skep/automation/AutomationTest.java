@@ -1,8 +1,8 @@
 package io.skep.automation;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ListenAddress;
@@ -14,7 +14,6 @@ import io.skep.testbed.MockRegistry.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -80,7 +79,7 @@ final class AutomationTest {
       awaitLog("tracked", "image-tracker", "new digest");
       daemon.skep("rollback", "tracked").orThrow();
       long asked = registry.manifests("HEAD");
-      await().atMost(LocalDaemon.SOON).until(() -> registry.manifests("HEAD") > asked + 1);
+      await().until(() -> registry.manifests("HEAD") > asked + 1);
       assertThat(revisions("tracked")).isEqualTo(3);
       registry.reply(request -> Reply.digest("sha256:" + "2".repeat(64)));
       awaitLog("tracked", "revision 4");
@@ -98,10 +97,9 @@ final class AutomationTest {
       others.answer(path, "{'Descriptor':{'digest':'sha256:" + "1".repeat(64) + "'}}");
       create("headless", image, "'io.skep.image.track':'1s'", "'Replicated':{'Replicas':0}");
       awaitLog("headless", "new digest", "status 405", "can count as a pull");
-      await().atMost(LocalDaemon.SOON).until(() -> registry.manifests("HEAD") > 1);
+      await().until(() -> registry.manifests("HEAD") > 1);
       assertThat(others.requests(path)).hasSize(1);
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () -> assertThat(daemon.skep("health").out()).contains("service headless: image"));
     }
@@ -141,7 +139,6 @@ final class AutomationTest {
     try (LocalDaemon worker = new LocalDaemon(folder.resolve("worker"))) {
       worker.join(daemon, address, "Worker");
       await()
-          .atMost(LocalDaemon.SOON)
           .until(
               () ->
                   LocalDaemon.json(daemon.skep("rebalance", "--plan", "--json").orThrow())
@@ -169,7 +166,6 @@ final class AutomationTest {
         daemon.awaitRunning(1).getFirst().at("/Status/ContainerStatus/ContainerID").asText();
     String service = daemon.get("/services/traced").path("ID").asText();
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () -> {
               // In OTLP a span begins with field 1, the 16 bytes of its trace, and field 2, its own
@@ -205,7 +201,6 @@ final class AutomationTest {
             .map(found -> "\n" + found.group())
             .toList();
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(daemon.skep("api", "GET", "/skep/v1/metrics").orThrow())
@@ -229,8 +224,6 @@ final class AutomationTest {
 
   private static void awaitLog(String service, String... texts) {
     await()
-        .atMost(LocalDaemon.SOON)
-        .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> assertThat(daemon.skep("log", "--service", service).orThrow()).contains(texts));
   }

@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigRenderOptions;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.TilePath;
 import io.skep.backup.JournalCopy.Copied;
-import io.skep.daemon.manager.SessionPeers;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmMember;
 import io.skep.journal.cassandra.CassandraServer;
@@ -17,13 +16,12 @@ import io.skep.journal.cassandra.CassandraSettings;
 import io.skep.model.NodeId;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,10 +122,8 @@ final class JournalMoveTest {
   }
 
   /** While a node changes its role, it has no state for a moment. */
-  private static ConditionFactory await(String what) {
-    return Awaitility.await(what)
-        .atMost(SessionPeers.PATIENCE)
-        .ignoreException(NoSuchElementException.class);
+  private static Wait await(String what) {
+    return Wait.await(what).ignoreException(NoSuchElementException.class);
   }
 
   private static void give(SwarmMember manager, NodeId node, String role) {

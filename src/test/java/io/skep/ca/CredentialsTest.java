@@ -1,5 +1,6 @@
 package io.skep.ca;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +18,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
@@ -146,7 +146,7 @@ final class CredentialsTest {
     try (Socket accepted = server.accept()) {
       accepted.getOutputStream().write(7);
       accepted.getOutputStream().flush();
-      return read.get(30, TimeUnit.SECONDS);
+      return await(read);
     }
   }
 

@@ -32,7 +32,6 @@ final class CompletionTest {
     terminal.environment().put("HOME", folder.toString());
     terminal.environment().put("TERM", "xterm");
     return Ran.of(
-            LocalDaemon.SOON,
             terminal.directory(folder.toFile()).redirectInput(folder.resolve("keys").toFile()))
         .orThrow();
   }

@@ -66,7 +66,7 @@ final class ConsentTest {
     shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
     shell.environment().put("SKEP_HOST", daemon.host());
     shell.environment().put("SKEP_NO_BUILD", "1");
-    return Ran.of(LocalDaemon.SOON, shell.directory(folder.toFile()));
+    return Ran.of(shell.directory(folder.toFile()));
   }
 
   @Test

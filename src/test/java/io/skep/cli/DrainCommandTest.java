@@ -1,8 +1,8 @@
 package io.skep.cli;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -77,7 +77,7 @@ final class DrainCommandTest {
     var waiting =
         CompletableFuture.supplyAsync(
             () -> daemon.skep("drain", node, "--deadline", "never"), Thread.ofPlatform()::start);
-    await().atMost(LocalDaemon.SOON).until(() -> state().equals("draining"));
+    await().until(() -> state().equals("draining"));
     JsonNode detached = LocalDaemon.json(daemon.skep("drain", node, "-d", "--json").orThrow());
     assertThat(detached.at("/tasks/0/phase").asText()).isEqualTo("waiting");
     assertThat(detached.has("deadline")).isFalse();
@@ -98,7 +98,6 @@ final class DrainCommandTest {
     try (LocalDaemon other = new LocalDaemon(folder.resolve("second"))) {
       other.join(daemon, address, "Worker");
       await()
-          .atMost(LocalDaemon.SOON)
           .until(
               () ->
                   daemon.get("/nodes").findValuesAsText("State").equals(List.of("ready", "ready")));

@@ -8,6 +8,7 @@ import io.skep.audit.eventtree.LogRoot;
 import io.skep.audit.proof.SignerKey;
 import io.skep.journal.raft.TestJournal;
 import io.skep.testbed.SavedAs;
+import io.skep.testbed.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 final class ExportAndVerifyTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final SignerKey SIGNER = SignerKey.create("skep/abc");
   private static final int EVENTS = 300;
 
@@ -93,7 +92,7 @@ final class ExportAndVerifyTest {
 
   private static byte[] bytes(EventTree tree) throws InterruptedException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    var export = tree.signed(PATIENCE).export();
+    var export = tree.signed(Wait.TIMEOUT).export();
     for (var piece = export.next(); piece.isPresent(); piece = export.next()) {
       all.writeBytes(piece.get());
     }

@@ -1,7 +1,7 @@
 package io.skep.command;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.entity.CommandResult;
 import io.skep.entity.CommandResult.Done;

@@ -1,8 +1,7 @@
 package io.skep.command;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.entity.CommandResult;
 import io.skep.entity.CommandResult.Done;
@@ -30,6 +29,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.testbed.Wait;
 import io.skep.testdata.Specs;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,9 +149,7 @@ final class EntityCommandsTest {
   private static List<CommandResult> atOnce(IntFunction<CompletionStage<CommandResult>> command) {
     List<CompletionStage<CommandResult>> answers =
         IntStream.range(0, 8).parallel().mapToObj(command).toList();
-    return answers.stream()
-        .map(each -> each.toCompletableFuture().orTimeout(60, SECONDS).join())
-        .toList();
+    return answers.stream().map(each -> Wait.await(each)).toList();
   }
 
   @Test

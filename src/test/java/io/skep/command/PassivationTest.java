@@ -1,6 +1,6 @@
 package io.skep.command;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.CommandResult;
@@ -43,10 +43,7 @@ final class PassivationTest {
         answers.add(tell(node, status("a" + round)));
         answers.add(tell(node, status("b" + round)));
       }
-      answers.forEach(
-          answer ->
-              assertThat(answer.toCompletableFuture().orTimeout(60, SECONDS).join())
-                  .isEqualTo(new CommandResult.Done(true)));
+      answers.forEach(answer -> assertThat(await(answer)).isEqualTo(new CommandResult.Done(true)));
     }
 
     assertThat(stage.log()).hasSize(nodes.size() * (1 + 2 * rounds));

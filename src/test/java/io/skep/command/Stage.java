@@ -1,6 +1,6 @@
 package io.skep.command;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -85,7 +85,7 @@ final class Stage implements AutoCloseable {
 
   /** Waits until an entity has asked the view for its state. */
   void awaitStartFromView() {
-    await().atMost(Duration.ofMinutes(1)).until(startsFromView::tryAcquire);
+    await().until(startsFromView::tryAcquire);
   }
 
   /** Intercepts all writes to the journal, to record, delay or fail them. */

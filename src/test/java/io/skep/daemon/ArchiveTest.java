@@ -1,9 +1,8 @@
 package io.skep.daemon;
 
 import static io.skep.daemon.ArchivedSwarms.awaitArchived;
-import static io.skep.testbed.LocalDaemon.SOON;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.archive.Archive;
@@ -75,7 +74,6 @@ final class ArchiveTest {
     swarms.churn(260);
     long archived = awaitArchived(manager, 768);
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(
@@ -159,9 +157,7 @@ final class ArchiveTest {
     LocalDaemon restored = swarms.start("restored");
     restored.awaitRunning(1);
     assertThat(restored.skep("revisions", "web").orThrow()).contains("label revision 130 -> 131");
-    await()
-        .atMost(SOON)
-        .until(() -> restored.skep("doctor").out().contains("is the archive of another swarm"));
+    await().until(() -> restored.skep("doctor").out().contains("is the archive of another swarm"));
     assertThat(swarms.restore("old", file("backup"), "--at", early).err())
         .contains("is in the archive");
     assertThat(swarms.restore("exported", "--export", file("friday")).orThrow())
@@ -260,7 +256,6 @@ final class ArchiveTest {
     Files.createDirectory(swarms.archive);
     swarms.churn(300);
     await()
-        .atMost(SOON)
         .until(
             () ->
                 manager
@@ -273,7 +268,6 @@ final class ArchiveTest {
     LocalDaemon unset =
         swarms.start("manager", "skep.retention.archive = \"\"", "skep.api.key-memory = 1s");
     await()
-        .atMost(SOON)
         .until(
             () ->
                 unset.skep("doctor").out().contains("this manager has no skep.retention.archive"));
@@ -290,7 +284,7 @@ final class ArchiveTest {
 
     LocalDaemon ended =
         swarms.start("manager", "skep.retention.archive = off", "skep.api.key-memory = 1s");
-    await().atMost(SOON).until(() -> ended.get("/skep/v1/retention").path("removed").asLong() > 0);
+    await().until(() -> ended.get("/skep/v1/retention").path("removed").asLong() > 0);
     ended.close();
     LocalDaemon resumed = swarms.start("manager");
     swarms.churn(300);
@@ -303,9 +297,9 @@ final class ArchiveTest {
     Files.move(swarms.archive.resolve(piece.name()), folder.resolve("aside"));
     LocalDaemon leader = swarms.start("manager");
     String warning = "has the events " + piece.first() + " to " + piece.last();
-    await().atMost(SOON).until(() -> leader.skep("doctor").out().contains(warning));
+    await().until(() -> leader.skep("doctor").out().contains(warning));
     Files.move(folder.resolve("aside"), swarms.archive.resolve(piece.name()));
-    await().atMost(SOON).until(() -> !leader.skep("doctor").out().contains(warning));
+    await().until(() -> !leader.skep("doctor").out().contains(warning));
     leader.close();
   }
 
@@ -319,7 +313,7 @@ final class ArchiveTest {
     second.join(first, address, "Manager");
     LocalDaemon away = swarms.start("away", often);
     away.join(first, address, "Manager");
-    await().atMost(SOON).until(() -> first.get("/nodes").findValues("Reachability").size() == 3);
+    await().until(() -> first.get("/nodes").findValues("Reachability").size() == 3);
     away.skep("export", "--out", file("monday")).orThrow();
     away.close();
 
@@ -346,15 +340,12 @@ final class ArchiveTest {
     for (LocalDaemon manager : List.of(back, fresh)) {
       awaitArchived(manager, archived);
       assertThat(manager.get("/services")).isEqualTo(first.get("/services"));
-      await()
-          .atMost(SOON)
-          .until(() -> manager.swarm().secrets().payload("secret|" + secret, sealed).isEmpty());
+      await().until(() -> manager.swarm().secrets().payload("secret|" + secret, sealed).isEmpty());
       manager.skep("export", "--out", file("friday")).orThrow();
       swarms.offline("verify", file("friday"), "--against", file("monday")).orThrow();
     }
 
     await()
-        .atMost(SOON)
         .until(
             () ->
                 first.get("/nodes").findValuesAsText("Reachability").stream()

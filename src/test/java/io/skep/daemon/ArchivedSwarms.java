@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.skep.api.gate.ActiveSwarm;
@@ -27,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +66,6 @@ final class ArchivedSwarms implements AutoCloseable {
   /** Waits for a leader. Any pause of a busy machine can cause an election. */
   LocalDaemon leader() {
     return await("a leader")
-        .atMost(LocalDaemon.SOON)
-        .pollDelay(Duration.ZERO)
         .until(
             () -> started.stream().filter(ArchivedSwarms::leads).findFirst(), Optional::isPresent)
         .orElseThrow();
@@ -112,9 +109,7 @@ final class ArchivedSwarms implements AutoCloseable {
     if (isAnswered(results)) {
       assertThat(results).hasOnlyElementsOfType(CommandResult.Done.class);
     } else {
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> attempt(ids, command), ArchivedSwarms::isAnswered);
+      await().until(() -> attempt(ids, command), ArchivedSwarms::isAnswered);
     }
   }
 
@@ -140,7 +135,6 @@ final class ArchivedSwarms implements AutoCloseable {
   /** Waits until this manager's log has lost the events up to an index, and returns its start. */
   static long awaitArchived(LocalDaemon manager, long index) {
     return await()
-        .atMost(LocalDaemon.SOON)
         .ignoreExceptions()
         .until(() -> manager.swarm().history().archived(), archived -> archived >= index);
   }

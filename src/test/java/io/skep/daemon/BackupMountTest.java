@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.security.auth.module.UnixSystem;
@@ -47,7 +47,7 @@ final class BackupMountTest {
   }
 
   private static Ran run(String... command) {
-    return Ran.of(LocalDaemon.SOON, List.of(command));
+    return Ran.of(List.of(command));
   }
 
   /** Runs the command in a process of its own, which has its own state directory. */
@@ -91,7 +91,6 @@ final class BackupMountTest {
       skep(daemon, "backup -R recipients --keep 1 archive-mount").orThrow();
       skep(daemon, "export --out archive-mount/all.gz").orThrow();
       await()
-          .atMost(LocalDaemon.SOON)
           .until(
               () -> stored().size() == 2 && stored().stream().allMatch(file -> file.length() > 0));
       skep(daemon, "verify bucket/all.gz --archive bucket/pieces --key-file key").orThrow();
@@ -117,7 +116,6 @@ final class BackupMountTest {
       LocalDaemon daemon = swarms.start("manager", "skep.backup.max-age = 1s");
       daemon.init();
       await()
-          .atMost(LocalDaemon.SOON)
           .until(
               () ->
                   daemon

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
 import io.skep.journal.cassandra.TestKeyspace;
@@ -10,7 +10,6 @@ import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,10 +69,7 @@ final class CassandraHistoryTest {
       daemon.create("gone");
       daemon.awaitRunning(1);
       daemon.skep("api", "DELETE", "/services/gone").orThrow();
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .pollInterval(Duration.ofSeconds(1))
-          .until(() -> daemon.skep("retention").out().contains("have lost their content"));
+      await().until(() -> daemon.skep("retention").out().contains("have lost their content"));
     }
     try (LocalDaemon daemon = daemon()) {
       assertThat(

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -150,17 +149,14 @@ final class CassandraRecoveryTest {
   }
 
   private static String awaitRefusal(LocalDaemon daemon) {
-    await().atMost(LocalDaemon.SOON).until(() -> daemon.skep("health").out().contains("has lost"));
+    await().until(() -> daemon.skep("health").out().contains("has lost"));
     Ran refused = config(daemon, "refused");
     assertThat(refused.exit()).isOne();
     return refused.out() + refused.err();
   }
 
   private static void awaitWrites(LocalDaemon daemon) {
-    await()
-        .atMost(LocalDaemon.SOON)
-        .pollInterval(Duration.ofMillis(250))
-        .until(() -> config(daemon, "probe-" + UUID.randomUUID()).exit() == 0);
+    await().until(() -> config(daemon, "probe-" + UUID.randomUUID()).exit() == 0);
   }
 
   private Ran journal(String... arguments) {

@@ -1,7 +1,10 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.SessionPeers;
+import io.skep.testbed.Wait;
 import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -61,8 +64,7 @@ public final class Knocking {
             .withEntity(ContentTypes.APPLICATION_JSON, "GET".equals(method) ? "" : "[]");
     try {
       HttpResponse answer =
-          SessionPeers.await(
-              ControlClient.joining(actors, tls, SessionPeers.CONTROL).send(port, request));
+          await(ControlClient.joining(actors, tls, SessionPeers.CONTROL).send(port, request));
       answer.discardEntityBytes(actors);
       int status = answer.status().intValue();
       return status == 401 || status == 403 ? Integer.toString(status) : IN;
@@ -82,7 +84,7 @@ public final class Knocking {
             (SSLSocket)
                 tls.getSocketFactory().createSocket(plain, "127.0.0.1", port.getPort(), true)) {
       socket.startHandshake();
-      socket.setSoTimeout(patient ? (int) SessionPeers.PATIENCE.toMillis() : 100);
+      socket.setSoTimeout(patient ? (int) Wait.TIMEOUT.toMillis() : 100);
       return socket.getInputStream().read() < 0 ? SHUT : IN;
     } catch (SocketTimeoutException silence) {
       return IN;

@@ -1,10 +1,9 @@
 package io.skep.daemon;
 
-import static io.skep.testbed.LocalDaemon.SOON;
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -55,7 +54,7 @@ final class LastOutputTest {
     create(manager, "worker");
     String first = crash(manager, worker, "password=hunter2");
     awaitKept(manager, "password=hunter2");
-    await().atMost(SOON).until(() -> !worker.engine().containers().toString().contains(first));
+    await().until(() -> !worker.engine().containers().toString().contains(first));
     String second = crash(manager, worker, "out of \033[31mluck\033[2J");
     awaitKept(manager, "out of luck\uFFFD[2J", "password=hunter2");
 
@@ -107,14 +106,13 @@ final class LastOutputTest {
     assertThat(onDisk("restored")).doesNotContain("hunter2");
     assertThat(restored.skep("why", first).orThrow()).doesNotContain("hunter2");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(restored.skep("log", "--service", "web").orThrow())
                     .contains("last output"));
     restored.skep("api", "DELETE", "/services/web").orThrow();
     assertThat(restored.skep("output", "web").err()).contains("the service is removed");
-    await().atMost(SOON).ignoreExceptions().until(() -> onDisk("restored").isEmpty());
+    await().ignoreExceptions().until(() -> onDisk("restored").isEmpty());
   }
 
   @Test
@@ -148,17 +146,13 @@ final class LastOutputTest {
     second.join(first, address, "Manager");
     start("third").join(first, address, "Manager");
     for (String manager : List.of("second", "third")) {
-      await()
-          .atMost(SOON)
-          .ignoreExceptions()
-          .until(() -> onDisk(manager).contains("before they joined"));
+      await().ignoreExceptions().until(() -> onDisk(manager).contains("before they joined"));
     }
 
     first.close();
     awaitKept(second, "before they joined");
     JsonNode removal =
         await()
-            .atMost(SOON)
             .ignoreExceptions()
             .until(
                 () -> LocalDaemon.json(second.skep("api", "DELETE", OUTPUT).orThrow()),
@@ -218,7 +212,6 @@ final class LastOutputTest {
   private static String crash(LocalDaemon manager, LocalDaemon node, String line) {
     ContainerView container =
         await()
-            .atMost(SOON)
             .until(
                 () ->
                     node.engine().containers().stream()
@@ -243,7 +236,6 @@ final class LastOutputTest {
 
   private static void awaitKept(LocalDaemon manager, String... newestFirst) {
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(
             () ->
@@ -252,7 +244,7 @@ final class LastOutputTest {
   }
 
   private void awaitGone(String manager, String text) {
-    await().atMost(SOON).ignoreExceptions().until(() -> !onDisk(manager).contains(text));
+    await().ignoreExceptions().until(() -> !onDisk(manager).contains(text));
   }
 
   /** All that somebody with the manager's disk and keys can read. */

@@ -2,8 +2,8 @@ package io.skep.daemon;
 
 import static io.skep.entity.service.Automatic.Kind.RUN;
 import static io.skep.entity.service.Automatic.Kind.SCALING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.Main;
@@ -16,7 +16,6 @@ import io.skep.testbed.StoppedManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,10 +96,7 @@ final class LongServiceTest {
               .formatted(FreePorts.next(), address, daemon.get("/swarm").at("/JoinTokens/Manager"));
       // On a busy machine the answer is a timeout, and the join goes on.
       var _ = joined.skep("api", "POST", "/swarm/join", "-d", request);
-      await()
-          .atMost(LocalDaemon.SOON)
-          .ignoreExceptions()
-          .untilAsserted(() -> requireThinned(joined, web));
+      await().ignoreExceptions().untilAsserted(() -> requireThinned(joined, web));
     }
   }
 
@@ -112,15 +108,9 @@ final class LongServiceTest {
           "{'Name':'rare','Labels':{'io.skep.cron':'0 0 29 2 *'},'Mode':{'ReplicatedJob':{}},"
               + "'TaskTemplate':{'ContainerSpec':{'Image':'a:1'}}}");
       String path = "/skep/v1/tasks/rare/explain";
-      await()
-          .atMost(LocalDaemon.SOON)
-          .ignoreExceptions()
-          .until(() -> daemon.get("/tasks").findValue("NodeID") != null);
+      await().ignoreExceptions().until(() -> daemon.get("/tasks").findValue("NodeID") != null);
       daemon.skep("api", "DELETE", "/services/web").orThrow();
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .pollInterval(Duration.ofSeconds(1))
-          .until(() -> !daemon.get(path).has("decision"));
+      await().until(() -> !daemon.get(path).has("decision"));
       assertThat(daemon.skep("explain", "rare").orThrow())
           .contains("Next run: 20", "The nodes now");
     }
@@ -153,8 +143,6 @@ final class LongServiceTest {
     try (LocalDaemon daemon = daemon(journal, RETENTION)) {
       web = daemon.get("/services/web");
       await()
-          .atMost(Duration.ofMinutes(3))
-          .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () ->
                   assertThat(kept(daemon, "web").size() + kept(daemon, "job").size()).isEqualTo(6));

@@ -1,8 +1,8 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.node.NodeKeys;
@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -68,7 +67,6 @@ final class ManyRemovedSecretsTest {
     String node =
         "/nodes/" + nodes.get(nodes.get(0).has("ManagerStatus") ? 1 : 0).get("ID").asText();
     await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () -> {
               String update = node + "/update?version=" + old.get(node).at("/Version/Index");
@@ -88,7 +86,7 @@ final class ManyRemovedSecretsTest {
       objects.add("config|" + id);
     }
     SwarmSecretBox running = (SwarmSecretBox) old.swarm().secrets();
-    await().atMost(Duration.ofMinutes(3)).until(running::isSettled);
+    await().until(running::isSettled);
 
     try (SwarmSecretBox stored = NodeKeys.open(folder.resolve("first/swarm")).box()) {
       for (String object : objects) {
@@ -110,7 +108,6 @@ final class ManyRemovedSecretsTest {
 
   private static void assertOpens(LocalDaemon manager) {
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(manager.skep("api", "GET", "/configs/kept").out()).contains("a2VwdA=="));

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.InMemoryEngine;
@@ -98,7 +98,7 @@ final class OldCopiesTest {
   }
 
   private static void awaitRunningOn(LocalDaemon here, LocalDaemon notHere) {
-    await().atMost(LocalDaemon.SOON).until(() -> runs(here) && !runs(notHere));
+    await().until(() -> runs(here) && !runs(notHere));
   }
 
   private static boolean runs(LocalDaemon daemon) {
@@ -113,9 +113,7 @@ final class OldCopiesTest {
   }
 
   private static void awaitText(LocalDaemon manager, String text, String... command) {
-    await()
-        .atMost(LocalDaemon.SOON)
-        .untilAsserted(() -> assertThat(manager.skep(command).out()).contains(text));
+    await().untilAsserted(() -> assertThat(manager.skep(command).out()).contains(text));
   }
 
   private Path table(String host, String volume) {

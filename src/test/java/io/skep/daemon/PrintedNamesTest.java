@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.LocalDaemon;
@@ -30,7 +30,7 @@ final class PrintedNamesTest {
     daemon.create("gone");
     task = daemon.awaitRunning(1).getFirst();
     skep("api", "DELETE", "/services/gone");
-    await().atMost(LocalDaemon.SOON).until(() -> daemon.get("/tasks").isEmpty());
+    await().until(() -> daemon.get("/tasks").isEmpty());
     daemon.create("web");
     skep("api", "DELETE", "/services/web");
     daemon.create("web");

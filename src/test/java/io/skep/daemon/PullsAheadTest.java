@@ -1,14 +1,13 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.memory.Call;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,6 @@ final class PullsAheadTest {
         spec("a:1", ",'UpdateConfig':{'Parallelism':1,'Delay':3600000000000}"));
 
     await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () ->
                 Stream.of("manager", "w1", "w2")

@@ -1,7 +1,8 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.ca.Credentials;
-import io.skep.daemon.manager.SessionPeers;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -51,7 +52,7 @@ public final class RaftKnocking implements AutoCloseable {
     call.request(1);
     call.sendMessage(message(method));
     call.halfClose();
-    return SessionPeers.await(answer.said);
+    return await(answer.said);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.http.ListenAddress;
@@ -33,7 +33,6 @@ class ReplacedHostTest {
         Files.writeString(folder.resolve("old-disk/" + name + "/_data/table"), "one");
       }
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(
@@ -56,7 +55,6 @@ class ReplacedHostTest {
 
     try (LocalDaemon restored = daemon("new")) {
       await()
-          .atMost(LocalDaemon.SOON)
           .ignoreExceptions()
           .untilAsserted(
               () ->

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.memory.InMemoryEngine;
@@ -36,9 +36,7 @@ class RestoreAfterMoveTest {
       Files.writeString(
           folder.resolve("key"), old.skep("backup", folder + "/backup", "--json").orThrow());
       next.join(old, address, "Worker");
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> old.skep("data", "move", "--dry-run", "db").exit() == 0);
+      await().until(() -> old.skep("data", "move", "--dry-run", "db").exit() == 0);
       old.skep("data", "move", "--yes", "db").orThrow();
     }
     String restore =
@@ -48,7 +46,6 @@ class RestoreAfterMoveTest {
 
     try (LocalDaemon restored = daemon("new", "disk")) {
       await()
-          .atMost(LocalDaemon.SOON)
           .ignoreExceptions()
           .untilAsserted(
               () ->

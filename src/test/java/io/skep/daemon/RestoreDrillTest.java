@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.webhook.Receiver;
@@ -81,7 +81,6 @@ final class RestoreDrillTest {
     restore("drill", "--drain");
     try (LocalDaemon drill = new LocalDaemon(folder.resolve("drill"))) {
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(drill.skep("deployment", "show", "shop").out())
@@ -103,7 +102,7 @@ final class RestoreDrillTest {
       String key = real.skep("backup", folder + "/backup").orThrow();
       SavedAs.POWERSHELL.write(folder.resolve("keys"), other + key);
       long index = change(real, "real");
-      await().atMost(LocalDaemon.SOON).until(() -> receiver.taken().contains(index));
+      await().until(() -> receiver.taken().contains(index));
     }
     assertThat(seen.keySet()).allMatch(name -> name.matches("/skep/swarms/\\w+ \\d+"));
   }
@@ -139,7 +138,6 @@ final class RestoreDrillTest {
   /** Waits for the event with this index of a branch, and returns the branch. */
   private String awaitBranched(Receiver receiver, long index) {
     return await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () ->
                 receiver.messages().stream()

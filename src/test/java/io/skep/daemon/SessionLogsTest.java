@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.daemon.manager.SessionPeers.Manager;
 import io.skep.daemon.manager.SessionPeers.Worker;
@@ -10,7 +10,6 @@ import io.skep.protocol.LogLine;
 import io.skep.protocol.LogOptions;
 import io.skep.protocol.TaskLogs;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -57,7 +56,7 @@ final class SessionLogsTest extends SessionBench {
     }
     Lines lines = new Lines();
     try (AutoCloseable _ = m1.logs.open(task, ALL, lines)) {
-      await().atMost(SOON).until(() -> !lines.ends.isEmpty());
+      await().until(() -> !lines.ends.isEmpty());
     }
     assertThat(lines.ends).containsExactly("null");
     assertThat(lines.lines).hasSize(500).startsWith("STDOUT line 0\n", "STDERR line 1\n");
@@ -111,11 +110,9 @@ final class SessionLogsTest extends SessionBench {
           }
         };
     AutoCloseable reader = m1.logs.open(task, ALL, client);
-    await().atMost(SOON).until(() -> read.get() == 1);
+    await().until(() -> read.get() == 1);
     long[] before = {-1};
     await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(300))
         .until(
             () -> {
               long now = chatter.written.get();
@@ -125,10 +122,10 @@ final class SessionLogsTest extends SessionBench {
             });
     assertThat(chatter.written.get()).isLessThan(20_000);
     reads.countDown();
-    await().atMost(SOON).until(() -> read.get() > before[0] + 1_000);
+    await().until(() -> read.get() > before[0] + 1_000);
     assertThat(chatter.closed).isFalse();
     reader.close();
-    await().atMost(SOON).until(() -> chatter.closed);
+    await().until(() -> chatter.closed);
   }
 
   @Test
@@ -143,12 +140,11 @@ final class SessionLogsTest extends SessionBench {
     w1.close();
     started.remove(w1);
     await()
-        .atMost(SOON)
         .until(
             () -> {
               Lines lines = new Lines();
               try (AutoCloseable _ = m1.logs.open(task, ALL, lines)) {
-                await().atMost(SOON).until(() -> !lines.ends.isEmpty());
+                await().until(() -> !lines.ends.isEmpty());
               }
               return lines.ends;
             },

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.daemon.manager.SessionPeers.Manager;
 import io.skep.daemon.manager.SessionPeers.Worker;
@@ -35,7 +35,7 @@ final class SessionTest extends SessionBench {
     create("web");
     awaitRunning();
     assertThat(w1.heard).contains(led(1, m1, m1));
-    await().atMost(SOON).until(() -> w1.roles.contains("worker"));
+    await().until(() -> w1.roles.contains("worker"));
   }
 
   /**
@@ -49,10 +49,10 @@ final class SessionTest extends SessionBench {
     m1.where(led(1, m1, m1));
     w1.know(led(0, null, m1));
     awaitState(W1, NodeState.READY);
-    await().atMost(SOON).until(() -> w1.roles.equals(List.of("worker")));
+    await().until(() -> w1.roles.equals(List.of("worker")));
     SwarmSpec spec = live.current().cluster().value().spec();
     commands.cluster(new UpdateSwarm(spec, 1, null, null, null, null), user());
-    await().atMost(SOON).until(() -> w1.roles.equals(List.of("worker", "worker")));
+    await().until(() -> w1.roles.equals(List.of("worker", "worker")));
   }
 
   /** Users may ask any node for problems of the swarm. */
@@ -66,12 +66,12 @@ final class SessionTest extends SessionBench {
     awaitState(W1, NodeState.READY);
     List<Frame.Clock> apart = List.of(new Frame.Clock(W1, "w1", 12));
     m1.gate.tell(new SessionServer.Clocks(new Frame.Clocks(apart)));
-    await().atMost(SOON).until(() -> w1.clocks.equals(List.of(apart)));
+    await().until(() -> w1.clocks.equals(List.of(apart)));
 
     join(new NodeId("w2"));
     Worker later = worker("w2");
     later.know(led(0, null, m1));
-    await().atMost(SOON).until(() -> later.clocks.equals(List.of(apart)));
+    await().until(() -> later.clocks.equals(List.of(apart)));
   }
 
   @Test
@@ -92,7 +92,7 @@ final class SessionTest extends SessionBench {
     Worker w1 = worker("w1");
     m1.where(led(0, null, m1));
     w1.know(led(0, null, m1));
-    await().atMost(SOON).until(() -> !w1.heard.isEmpty());
+    await().until(() -> !w1.heard.isEmpty());
     assertThat(node(W1).isDown()).isTrue();
     m1.lead(1);
     m1.where(led(1, m1, m1));
@@ -135,7 +135,7 @@ final class SessionTest extends SessionBench {
     awaitState(W1, NodeState.READY);
     m2.where(led(2, m2, m1, m2));
     m1.where(led(1, null, m1, m2));
-    await().atMost(SOON).until(() -> w1.heard.contains(led(2, m2, m1, m2)));
+    await().until(() -> w1.heard.contains(led(2, m2, m1, m2)));
   }
 
   @Test
@@ -154,10 +154,9 @@ final class SessionTest extends SessionBench {
     m1.close();
     m2.lead(2);
     m2.where(led(2, m2, m1, m2));
-    await().atMost(SOON).until(() -> w1.heard.contains(led(2, m2, m1, m2)));
+    await().until(() -> w1.heard.contains(led(2, m2, m1, m2)));
     create("web2");
     await()
-        .atMost(SOON)
         .until(
             () ->
                 live.current().tasks().values().stream()
@@ -178,9 +177,7 @@ final class SessionTest extends SessionBench {
     Worker liar = new Worker(pki.worker("w2"), W1, folder.resolve("liar"));
     started.add(liar);
     liar.know(led(0, null, m1));
-    await()
-        .atMost(SOON)
-        .until(() -> liar.heard.stream().filter(each -> each.managers().isEmpty()).count() >= 2);
+    await().until(() -> liar.heard.stream().filter(each -> each.managers().isEmpty()).count() >= 2);
     assertThat(node(W1).isDown()).isTrue();
     assertThat(node(new NodeId("w2")).isDown()).isTrue();
   }
@@ -211,7 +208,7 @@ final class SessionTest extends SessionBench {
     w1.know(led(0, null, m1));
     awaitState(W1, NodeState.READY);
     commands.node(W1, new NodeCommand.RemoveNode(true), user());
-    await().atMost(SOON).until(() -> w1.heard.stream().anyMatch(each -> each.managers().isEmpty()));
+    await().until(() -> w1.heard.stream().anyMatch(each -> each.managers().isEmpty()));
   }
 
   @Test
@@ -227,12 +224,9 @@ final class SessionTest extends SessionBench {
 
     others.forEach(this::join);
     // Longer than the agent normally bears the silence between two heartbeats of this pace.
-    await()
-        .atMost(SOON)
-        .during(Duration.ofSeconds(8))
-        .until(() -> w1.paces.contains(new Frame.Pace(4)));
+    await().during(Duration.ofSeconds(8)).until(() -> w1.paces.contains(new Frame.Pace(4)));
     others.forEach(other -> commands.node(other, new NodeCommand.RemoveNode(true), user()));
-    await().atMost(SOON).until(() -> w1.paces.getLast().equals(Frame.Pace.NORMAL));
+    await().until(() -> w1.paces.getLast().equals(Frame.Pace.NORMAL));
     create("web");
     awaitRunning();
 
@@ -252,15 +246,12 @@ final class SessionTest extends SessionBench {
     Worker w1 = worker("w1");
     w1.know(led(1, m1, m1, m2, m3));
     awaitState(W1, NodeState.READY);
-    await()
-        .atMost(SOON)
-        .during(Duration.ofSeconds(3))
-        .until(() -> m2.calls.get() > 0 && m3.calls.get() > 0);
+    await().during(Duration.ofSeconds(3)).until(() -> m2.calls.get() > 0 && m3.calls.get() > 0);
     assertThat(w1.roles).containsExactly("worker");
     List<Integer> calls = List.of(m2.calls.get(), m3.calls.get());
 
     m3.where(led(2, m2, m1, m2, m3));
-    await().atMost(SOON).until(() -> w1.heard.contains(led(2, m2, m1, m2, m3)));
+    await().until(() -> w1.heard.contains(led(2, m2, m1, m2, m3)));
     m1.close();
     m2.lead(2);
     m2.where(led(2, m2, m1, m2, m3));
@@ -279,6 +270,6 @@ final class SessionTest extends SessionBench {
     m1.where(led(1, m1, m1, m2));
     worker("w1").know(led(1, m1, m1, m2));
     awaitState(W1, NodeState.READY);
-    await().atMost(SOON).during(Duration.ofSeconds(5)).until(() -> m2.calls.get() == 0);
+    await().during(Duration.ofSeconds(5)).until(() -> m2.calls.get() == 0);
   }
 }

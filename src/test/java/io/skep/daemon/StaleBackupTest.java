@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -25,7 +25,6 @@ final class StaleBackupTest {
       try (LocalDaemon lost = new LocalDaemon(folder.resolve("lost"))) {
         left.join(lost, lost.init(), "Manager");
         await()
-            .atMost(LocalDaemon.SOON)
             .ignoreExceptions()
             .until(() -> lost.get("/nodes").findValues("Reachability").size() == 2);
         lost.create("web");

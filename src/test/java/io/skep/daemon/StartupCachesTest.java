@@ -1,12 +1,11 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * host with many restarts.
  */
 final class StartupCachesTest {
-  /** The launcher gives way to everything else, which takes long on a busy machine. */
-  private static final Duration SOON = Duration.ofMinutes(2);
 
   @TempDir private Path folder;
 
@@ -30,7 +27,7 @@ final class StartupCachesTest {
     try (StartupCaches _ = StartupCaches.begin(launcher).orElseThrow()) {
       // The launcher's watcher, its monitor for this process, the process that does the work, and
       // its sleep.
-      await().atMost(SOON).until(() -> startedBy(launcher).anyMatch(each -> calls(each, "sleep")));
+      await().until(() -> startedBy(launcher).anyMatch(each -> calls(each, "sleep")));
       started = startedBy(launcher).toList();
       assertThat(started).hasSizeGreaterThanOrEqualTo(4);
     }

@@ -1,5 +1,6 @@
 package io.skep.dispatcher;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -38,7 +39,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,9 +170,9 @@ final class DispatcherTest {
    * node's clock. An actor counts as stopped before its watchers are told.
    */
   private void endSession() {
-    Awaitility.await().until(this::tellsItsClock);
+    await().until(this::tellsItsClock);
     agent.stop();
-    Awaitility.await().until(() -> !clocks.ahead().containsKey(NODE));
+    await().until(() -> !clocks.ahead().containsKey(NODE));
   }
 
   private boolean tellsItsClock() {
@@ -186,7 +186,7 @@ final class DispatcherTest {
   }
 
   private void awaitState(NodeState state) {
-    Awaitility.await().until(() -> state.is(status().state()));
+    await().until(() -> state.is(status().state()));
   }
 
   private void fall() {

@@ -1,7 +1,7 @@
 package io.skep.dispatcher;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.model.NodeId;
 import java.io.IOException;

@@ -8,7 +8,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -128,7 +127,7 @@ final class AdviceTest {
   @Test
   void dockerHasTheCommandsAndOptions() {
     assumeTrue(Ran.isOnPath("docker"), "needs Docker's client");
-    DockerCli docker = new DockerCli(URI.create("unix:///nonexistent"), Duration.ofMinutes(1));
+    DockerCli docker = new DockerCli(URI.create("unix:///nonexistent"));
     for (String command : commandsOf("docker")) {
       List<String> words = afterProgram(command);
       List<String> names = words.stream().filter(word -> !word.startsWith("-")).toList();

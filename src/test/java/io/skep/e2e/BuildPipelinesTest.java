@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -214,7 +213,6 @@ final class BuildPipelinesTest {
         """;
     String path = Path.of("").toAbsolutePath() + ":" + ComposeTools.path();
     return Ran.of(
-        Duration.ofMinutes(4),
         host.inside(
             List.of(
                 "sh", "-ec", setting + script, "" + host.folder(), path, "" + host.engineUri())));

@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class BuiltImageTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String QUICK =
       "update_config: {monitor: 1ms}, rollback_config: {monitor: 1ms}";
 
@@ -52,7 +50,7 @@ final class BuiltImageTest {
     }
 
     Ran deploy(String image) throws IOException {
-      return Ran.of(LIMIT, deploying("shop", image));
+      return Ran.of(deploying("shop", image));
     }
 
     String container() {
@@ -88,7 +86,7 @@ final class BuiltImageTest {
 
     shop.host().docker().ok("container", "prune", "-f");
     shop.host().docker().ok("image", "prune", "-f");
-    shop.daemon().skep(LIMIT, "undo", "--yes", "--stack", "shop").orThrow();
+    shop.daemon().skep("undo", "--yes", "--stack", "shop").orThrow();
     assertThat(shop.version()).isEqualTo("one");
   }
 
@@ -101,7 +99,7 @@ final class BuiltImageTest {
       ProcessBuilder command =
           shop.deploying("shop", PrivateRegistry.ADDRESS + "/web:9", "--with-registry-auth");
       command.environment().put("DOCKER_CONFIG", registry.loggedIn(password).toString());
-      assertThat(refusal(Ran.of(LIMIT, command)))
+      assertThat(refusal(Ran.of(command)))
           .contains(password.equals("right") ? "manifest unknown" : "refuses the login");
     }
     assertThat(shop.container()).isEqualTo(container);
@@ -145,7 +143,7 @@ final class BuiltImageTest {
 
   private static Ran as(String token, ProcessBuilder command) {
     command.environment().put("SKEP_TOKEN", token);
-    return Ran.of(LIMIT, command);
+    return Ran.of(command);
   }
 
   private static String refusal(Ran ran) {

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class CanaryTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final String STACK =
       """
       version: "3.8"
@@ -67,7 +65,7 @@ final class CanaryTest {
   @Test
   void aSickReleaseIsTakenBackAndAGoodOneServesBesideTheOld(EngineHost host) throws IOException {
     deploy("1");
-    await().atMost(SOON).until(() -> containers().size() == 2);
+    await().until(() -> containers().size() == 2);
     List<String> old = containers();
     assertThat(ok("service update --env-add RELEASE=sick shop_web"))
         .contains("canaries taken back", "unhealthy");
@@ -83,7 +81,7 @@ final class CanaryTest {
     deploy("2");
     host.docker().ok("kill", old.getFirst());
     ok("service scale -d shop_web=3");
-    await().atMost(SOON).until(() -> containers().size() == 4);
+    await().until(() -> containers().size() == 4);
     assertThat(containers().stream().map(id -> ok("exec " + id + " cat /index.html")))
         .containsExactlyInAnyOrder("1", "1", "1", "2");
 
@@ -124,7 +122,7 @@ final class CanaryTest {
   }
 
   private static void awaitMessage(String service, String words) {
-    await().atMost(SOON).untilAsserted(() -> assertThat(message(service)).contains(words));
+    await().untilAsserted(() -> assertThat(message(service)).contains(words));
   }
 
   private static void awaitAnswers(EngineHost host, String... releases) {
@@ -134,10 +132,9 @@ final class CanaryTest {
             "-c",
             "for i in $(seq 12); do busybox wget -Y off -qO- http://127.0.0.1:8080/; done");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
-                assertThat(Ran.of(SOON, host.inside(ask)).out().lines())
+                assertThat(Ran.of(host.inside(ask)).out().lines())
                     .hasSize(12)
                     .containsOnly(releases));
   }

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.journal.cassandra.CassandraServer;
 import io.skep.testbed.CassandraHost;
@@ -14,7 +14,6 @@ import io.skep.testbed.TestJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cassandra")
 @Tag("exhaustive")
 final class CassandraOneNodeTest {
-
-  private static final Duration SOON = Duration.ofSeconds(60);
 
   @Test
   void servesAsWithItsOwnJournalAndSurvivesRestarts(EngineHost host, @TempDir Path folder)
@@ -52,7 +49,7 @@ final class CassandraOneNodeTest {
       daemon.restart();
       assertThat(docker.run("service", "ls").err()).contains("Swarm is encrypted");
       unlock(daemon, key);
-      await().atMost(SOON).until(() -> docker.run("service", "inspect", "web").exit() == 0);
+      await().until(() -> docker.run("service", "inspect", "web").exit() == 0);
       assertThat(running(host, "web")).containsExactlyInAnyOrderElementsOf(three);
       assertThat(daemon.skep("log", "--service", "web").orThrow()).startsWith(log);
 
@@ -76,9 +73,7 @@ final class CassandraOneNodeTest {
                 .formatted(keyspace, address));
     try (SkepDaemon daemon = SkepDaemon.start(host, "--config", config.toString())) {
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
-      await()
-          .atMost(SOON)
-          .until(() -> daemon.log().contains("writes the audit trail to keyspace " + keyspace));
+      await().until(() -> daemon.log().contains("writes the audit trail to keyspace " + keyspace));
     }
   }
 
@@ -101,13 +96,13 @@ final class CassandraOneNodeTest {
       try {
         int said = daemon.log().length();
         var _ = daemon.launch();
-        await().atMost(SOON).until(() -> daemon.log().indexOf("waiting for Cassandra", said) > 0);
+        await().until(() -> daemon.log().indexOf("waiting for Cassandra", said) > 0);
         assertThat(daemon.stop()).as("ready or not").isZero();
         daemon.restart();
       } finally {
         database.start();
       }
-      await().atMost(SOON).until(() -> docker.run("service", "inspect", "web").exit() == 0);
+      await().until(() -> docker.run("service", "inspect", "web").exit() == 0);
       assertThat(running(host, "web")).containsExactlyElementsOf(before);
       assertThat(docker.ok("service", "scale", "web=2")).contains("converged");
     }
@@ -130,7 +125,7 @@ final class CassandraOneNodeTest {
   private static void unlock(SkepDaemon daemon, String key) throws IOException {
     Path file = Files.writeString(daemon.dataFolder().resolveSibling("key"), key + "\n");
     ProcessBuilder unlock = daemon.docker().prepare("swarm", "unlock").redirectInput(file.toFile());
-    Ran.of(SOON, unlock).orThrow();
+    Ran.of(unlock).orThrow();
   }
 
   private static void create(DockerCli docker, String name, String... options) {

@@ -1,12 +1,11 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +61,6 @@ final class ComposeKeysTest {
       docker.ok("exec", "s_web.1", "touch", "/bad");
       docker.ok("kill", docker.ok("ps", "-qf", "name=s_vpn"));
       await()
-          .atMost(LocalDaemon.SOON)
           .ignoreExceptions()
           .untilAsserted(
               () -> {

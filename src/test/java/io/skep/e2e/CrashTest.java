@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,7 +11,6 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
 import io.skep.testbed.TestJournal;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ final class CrashTest {
   private static final int CASSANDRA_CRASHES = Integer.getInteger("skep.crashes", 4);
   private static final int LATEST_CRASH_MILLIS = 1200;
   private static final int CONVERGE_EVERY = 6;
-  private static final Duration CONVERGE_LIMIT = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final SplittableRandom random = new SplittableRandom(SEED);
@@ -72,7 +70,6 @@ final class CrashTest {
         daemon.restart();
         // A daemon is ready without its events if Cassandra answers slowly.
         await()
-            .atMost(CONVERGE_LIMIT)
             .until(
                 () ->
                     !daemon
@@ -124,7 +121,7 @@ final class CrashTest {
     while (acknowledged) {
       acknowledged = workload.step();
     }
-    await().atMost(Duration.ofSeconds(20)).until(kill::isDone);
+    await().until(kill::isDone);
   }
 
   private void crashWhileStarting(SkepDaemon daemon) {
@@ -144,8 +141,6 @@ final class CrashTest {
    */
   private static void converged(EngineHost host, Workload workload) {
     await()
-        .atMost(CONVERGE_LIMIT)
-        .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {
               List<String> expected = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 /** The daemon as a process: start, stop and restart. */
 @EngineTest
 final class DaemonTest {
-
-  private static final Duration SOON = Duration.ofSeconds(60);
 
   @Test
   void aDaemonStartsWithoutASwarmAndSaysSoInSwarmsWords(EngineHost host) {
@@ -62,7 +60,7 @@ final class DaemonTest {
       daemon.kill9();
       host.docker().ok("kill", before.getFirst());
       daemon.restart();
-      await().atMost(SOON).untilAsserted(() -> assertThat(containers(host)).hasSize(2));
+      await().untilAsserted(() -> assertThat(containers(host)).hasSize(2));
       assertThat(containers(host)).contains(before.getLast()).doesNotContain(before.getFirst());
     }
   }
@@ -78,7 +76,7 @@ final class DaemonTest {
       assertThat(certificate).doesNotExist();
       assertThat(daemon.docker().ok("info", "--format", "{{.Swarm.LocalNodeState}}"))
           .isEqualTo("inactive");
-      await().atMost(SOON).untilAsserted(() -> assertThat(containers(host)).isEmpty());
+      await().untilAsserted(() -> assertThat(containers(host)).isEmpty());
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       assertThat(daemon.docker().ok("service", "ls", "-q")).isEmpty();
     }
@@ -142,7 +140,6 @@ final class DaemonTest {
   private static void stillTheSame(EngineHost host, DockerCli docker, List<String> before) {
     assertThat(docker.ok("info", "--format", "{{.Swarm.LocalNodeState}}")).isEqualTo("active");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(docker.ok("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))

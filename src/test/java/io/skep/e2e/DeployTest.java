@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.DockerCli;
@@ -159,7 +159,6 @@ final class DeployTest {
         started.skep("deploy", "-c", "" + file, "--resolve-image=never", option, "app").orThrow();
       }
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(started.skep("why", "app").orThrow())

@@ -1,14 +1,13 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /** Devices go to the services that name them in a label, or reserve them. */
 @EngineTest
 final class DevicesTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   @Test
   void aTaskGetsTheDevicesOfItsSpecAndNotThoseOfItsImage(EngineHost host) {
@@ -46,7 +44,6 @@ final class DevicesTest {
       assertThat(create(docker, "wrong", "io.skep.devices=fuse", image).err())
           .contains("\"fuse\" (expected");
       await()
-          .atMost(SOON)
           .untilAsserted(
               () ->
                   assertThat(docker.ok("service", "ps", "--no-trunc", "missing"))
@@ -62,9 +59,7 @@ final class DevicesTest {
   }
 
   private static String container(DockerCli docker, String service) {
-    return await()
-        .atMost(SOON)
-        .until(() -> docker.ok("ps", "-q", "-f", "name=" + service), id -> !id.isEmpty());
+    return await().until(() -> docker.ok("ps", "-q", "-f", "name=" + service), id -> !id.isEmpty());
   }
 
   @Test
@@ -80,7 +75,6 @@ final class DevicesTest {
                         .formatted(name))
             .collect(Collectors.joining(", "));
     Ran.of(
-            SOON,
             host.inside(
                 List.of(
                     "sh",
@@ -97,7 +91,7 @@ final class DevicesTest {
               .formatted(image)
               .split(" "));
       List<String> containers =
-          await().atMost(SOON).until(() -> docker.lines("ps", "-q"), all -> all.size() == 2);
+          await().until(() -> docker.lines("ps", "-q"), all -> all.size() == 2);
       assertThat(containers)
           .map(id -> docker.ok("exec", id, "sh", "-c", "ls /dev/gpu*"))
           .containsExactlyInAnyOrder("/dev/gpu0", "/dev/gpu1");
@@ -106,7 +100,7 @@ final class DevicesTest {
       create(docker, "named", "io.skep.devices=example.com/gpu=all", image).orThrow();
       assertThat(docker.ok("exec", container(docker, "named"), "ls", "/dev")).contains("gpuall");
     } finally {
-      Ran.of(SOON, host.inside(List.of("rm", "/run/cdi/gpu.yaml")));
+      Ran.of(host.inside(List.of("rm", "/run/cdi/gpu.yaml")));
     }
   }
 }

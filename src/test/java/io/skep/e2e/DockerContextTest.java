@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.testbed.EngineHost;
@@ -10,7 +10,6 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,9 +71,7 @@ final class DockerContextTest {
       assertThat(on(host, command).err()).contains("/run/far.sock");
 
       daemon.skep("upgrade", "defaults", "--of", "0.3.0", "--yes").orThrow();
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .untilAsserted(() -> assertThat(on(host, command).err()).isEmpty());
+      await().untilAsserted(() -> assertThat(on(host, command).err()).isEmpty());
       daemon.stop();
 
       assertThat(on(host, command).err()).contains("/run/skep/skep.sock").doesNotContain("far");
@@ -84,8 +81,6 @@ final class DockerContextTest {
   private static Ran on(EngineHost host, String script) {
     String setting =
         "cd $0; unset DOCKER_HOST DOCKER_CONTEXT; export PATH=$0/bin:$PATH DOCKER_CONFIG=$0/user\n";
-    return Ran.of(
-        Duration.ofMinutes(2),
-        host.inside(List.of("sh", "-ec", setting + script, host.folder().toString())));
+    return Ran.of(host.inside(List.of("sh", "-ec", setting + script, host.folder().toString())));
   }
 }

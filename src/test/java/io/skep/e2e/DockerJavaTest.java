@@ -1,8 +1,8 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -24,7 +24,6 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -116,7 +115,6 @@ final class DockerJavaTest {
 
   private static void running(String service, int count) {
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () -> {
               List<Task> tasks = client.listTasksCmd().withServiceFilter(service).exec();

@@ -1,13 +1,12 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EngineTest
 @Tag("exhaustive")
 final class EngineRestartTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final String POLITE = "trap 'exit 0' TERM; while :; do sleep 1000 & wait $!; done";
 
   private static EngineHost machine;
@@ -120,7 +118,6 @@ final class EngineRestartTest {
 
   private static void allRun() {
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(
             () -> {

@@ -1,8 +1,8 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
 import io.skep.daemon.DaemonMain;
@@ -16,7 +16,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 7, unit = TimeUnit.MINUTES)
 final class HeldTasksTest {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final String CREATE =
       "service create -d --no-resolve-image --stop-grace-period 2s --name ";
   private static final String DB = "db --mount source=data,target=/data";
@@ -58,7 +56,6 @@ final class HeldTasksTest {
       restored.restart();
 
       await()
-          .atMost(LIMIT)
           .untilAsserted(
               () ->
                   assertThat(host.docker().lines("ps", "-q"))
@@ -136,7 +133,7 @@ final class HeldTasksTest {
 
     private static void shell(EngineHost host, String script) {
       String group = "G=" + FREEZER + "/" + host.folder().getFileName() + "-frozen; ";
-      Ran.of(LIMIT, host.inside(List.of("sh", "-c", group + script))).orThrow();
+      Ran.of(host.inside(List.of("sh", "-c", group + script))).orThrow();
     }
   }
 
@@ -159,17 +156,12 @@ final class HeldTasksTest {
 
   private static String awaitText(Supplier<String> text, String... parts) {
     AtomicReference<String> last = new AtomicReference<>();
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(() -> assertThat(last.updateAndGet(_ -> text.get())).contains(parts));
+    await().untilAsserted(() -> assertThat(last.updateAndGet(_ -> text.get())).contains(parts));
     return last.get();
   }
 
   private static List<String> awaitContainers(EngineHost host, int count) {
-    return await()
-        .atMost(LIMIT)
-        .until(() -> host.docker().lines("ps", "-q"), all -> all.size() == count);
+    return await().until(() -> host.docker().lines("ps", "-q"), all -> all.size() == count);
   }
 
   /** Returns the only running container of a service. */

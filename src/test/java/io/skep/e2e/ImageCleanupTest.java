@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 @EngineTest
 @Tag("exhaustive")
 final class ImageCleanupTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   private EngineHost host;
   private ServedImages registry;
@@ -85,7 +83,6 @@ final class ImageCleanupTest {
 
       fillTo(87);
       await()
-          .atMost(SOON)
           .untilAsserted(
               () ->
                   assertThat(daemon.skep("log", "--object", registry.name("oldest")).orThrow())
@@ -94,7 +91,6 @@ final class ImageCleanupTest {
 
       fillTo(97);
       await()
-          .atMost(SOON)
           .untilAsserted(
               () -> assertThat(docker.run("info").err()).contains("no image may be removed"));
       assertThat(gone()).containsExactly("oldest", "twice", "moved");
@@ -104,9 +100,7 @@ final class ImageCleanupTest {
       docker.ok("service", "update", "-d", "--replicas", "1", "web");
       deploy("twice");
       Files.delete(disk().resolve("fill87"));
-      await()
-          .atMost(SOON)
-          .untilAsserted(() -> assertThat(docker.run("info").err()).doesNotContain("% full"));
+      await().untilAsserted(() -> assertThat(docker.run("info").err()).doesNotContain("% full"));
     }
   }
 
@@ -140,7 +134,7 @@ final class ImageCleanupTest {
     deploy("moved", "--no-resolve-image");
     ids.put("present", ids.put("moved", moved));
     docker.ok("service", "scale", "-d", "web=0");
-    await().atMost(SOON).until(() -> docker.ok("ps", "-aq").isEmpty());
+    await().until(() -> docker.ok("ps", "-aq").isEmpty());
     docker.ok("tag", ids.get("tagged"), "mine");
     docker.ok("tag", ids.get("retagged"), registry.name("retagged"));
     docker.ok("create", ids.get("held"));
@@ -152,9 +146,7 @@ final class ImageCleanupTest {
             .formatted(String.join(" ", options), tag, registry.name(tag))
             .split(" +"));
     String container =
-        await()
-            .atMost(SOON)
-            .until(() -> docker.ok("ps", "-q", "-f", "label=tag=" + tag), id -> !id.isEmpty());
+        await().until(() -> docker.ok("ps", "-q", "-f", "label=tag=" + tag), id -> !id.isEmpty());
     ids.put(tag, docker.ok("inspect", "-f", "{{.Image}}", container));
   }
 
@@ -170,7 +162,6 @@ final class ImageCleanupTest {
   private void fillTo(int percent) {
     File disk = disk().toFile();
     long bytes = disk.getUsableSpace() - disk.getTotalSpace() * (100 - percent) / 100;
-    Ran.of(SOON, List.of("fallocate", "-l", Long.toString(bytes), disk + "/fill" + percent))
-        .orThrow();
+    Ran.of(List.of("fallocate", "-l", Long.toString(bytes), disk + "/fill" + percent)).orThrow();
   }
 }

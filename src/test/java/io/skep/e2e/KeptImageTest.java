@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KeptImageTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static String project(String image) {
     return "services: {db: {image: '%s', restart: always, network_mode: none, volumes: [/data]}}"
@@ -53,7 +51,7 @@ final class KeptImageTest {
       String first = tagged(engine, name);
       registry.push(1, "latest");
 
-      assertThat(daemon.skep(LIMIT, "deploy", "-c", file, "shop").orThrow())
+      assertThat(daemon.skep("deploy", "-c", file, "shop").orThrow())
           .containsPattern("note: shop_db: the image is kept .* --resolve-image always");
       assertThat(running(engine)).isEqualTo(first);
 
@@ -61,17 +59,16 @@ final class KeptImageTest {
       String second = tagged(engine, name);
       String crashed = container(engine);
       engine.ok("kill", crashed);
-      await().atMost(LIMIT).until(() -> !container(engine).matches("|" + crashed));
+      await().until(() -> !container(engine).matches("|" + crashed));
       assertThat(running(engine)).isEqualTo(first).isNotEqualTo(second);
 
       registry.push(1, "latest");
-      daemon.skep(LIMIT, "deploy", "-c", file, "--resolve-image=always", "shop").orThrow();
+      daemon.skep("deploy", "-c", file, "--resolve-image=always", "shop").orThrow();
       assertThat(running(engine)).isNotIn(first, second);
-      await().atMost(LIMIT).until(() -> tagged(engine, name).equals(running(engine)));
+      await().until(() -> tagged(engine, name).equals(running(engine)));
 
       registry.push(1, "latest");
-      assertThat(daemon.skep(LIMIT, "deploy", "-c", file, "shop").orThrow())
-          .contains("needs no change");
+      assertThat(daemon.skep("deploy", "-c", file, "shop").orThrow()).contains("needs no change");
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.skep.e2e;
 
 import static io.skep.e2e.SocketClient.MOUNT;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineHost;
@@ -10,10 +11,7 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,9 +47,7 @@ final class MountedSocketTest {
   }
 
   private static String onHost(String script) {
-    return Ran.of(Duration.ofMinutes(1), host.inside(List.of("sh", "-ec", script)))
-        .orThrow()
-        .strip();
+    return Ran.of(host.inside(List.of("sh", "-ec", script))).orThrow().strip();
   }
 
   @Test
@@ -104,9 +100,7 @@ final class MountedSocketTest {
     String id = plain.task().substring("plain.1.".length());
     assertThat(onHost("find /run/skep")).contains(id);
     daemon.docker().ok("service", "rm", "plain");
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> !onHost("ls /run/skep/*.sockets").contains(id));
+    await().until(() -> !onHost("ls /run/skep/*.sockets").contains(id));
   }
 
   @Test
@@ -147,26 +141,24 @@ final class MountedSocketTest {
         .contains("not a swarm manager");
     runner.run(run + "-d --name job " + bind + " busybox /bin/sleep 10000").orThrow();
     daemon.docker().ok("service", "rm", "runner");
-    soon(() -> !onHost("ls /run/skep/*.sockets").contains(task.substring("runner.1.".length())));
+    await()
+        .until(
+            () -> !onHost("ls /run/skep/*.sockets").contains(task.substring("runner.1.".length())));
     assertThat(inPlain("job", NODES).out()).contains("Leader");
 
     daemon.kill9();
     daemon.restart();
-    soon(() -> inPlain("job", "echo x | docker config create by-job -").exit() == 0);
+    await().until(() -> inPlain("job", "echo x | docker config create by-job -").exit() == 0);
     assertThat(daemon.skep("log", "--json").orThrow()).contains("task:" + task);
 
     host.docker().ok("rm", "-f", "job");
     create("next", MOUNT).task();
     daemon.docker().ok("service", "rm", "next");
-    soon(() -> onHost("ls /run/skep/passed").isEmpty());
+    await().until(() -> onHost("ls /run/skep/passed").isEmpty());
   }
 
   private static Ran inPlain(String container, String script) {
     return host.docker().run("exec", container, "/bin/sh", "-c", script);
-  }
-
-  private static void soon(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition);
   }
 
   @Test
@@ -221,7 +213,7 @@ final class MountedSocketTest {
     host.powerOn();
     daemon.restart();
     for (String name : List.of("child", "short", "long")) {
-      soon(() -> inPlain(name, "docker -H unix:///run/docker.sock node ls").exit() == 0);
+      await().until(() -> inPlain(name, "docker -H unix:///run/docker.sock node ls").exit() == 0);
       host.docker().ok("rm", "-f", name);
     }
   }

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.Main;
@@ -9,10 +9,8 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.Test;
 @EngineTest
 @Tag("exhaustive")
 final class OnCallTest {
-  private static final Duration SOON = Duration.ofMinutes(2);
 
   private static SkepDaemon daemon;
 
@@ -56,10 +53,6 @@ final class OnCallTest {
 
   private static JsonNode get(String path) {
     return LocalDaemon.json(text(path));
-  }
-
-  private static void eventually(ThrowingRunnable check) {
-    await().atMost(SOON).pollInterval(Duration.ofSeconds(3)).untilAsserted(check);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,7 +11,6 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @EngineTest
 final class OneNodeTest {
 
-  private static final Duration SOON = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private static EngineHost machine;
@@ -63,7 +61,6 @@ final class OneNodeTest {
   @Test
   void theNodeIsReadyActiveAndLeader() {
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(
@@ -108,7 +105,7 @@ final class OneNodeTest {
     List<String> three = running("scaled");
     assertThat(three).hasSize(3);
     docker.ok("service", "scale", "scaled=1");
-    await().atMost(SOON).untilAsserted(() -> assertThat(running("scaled")).hasSize(1));
+    await().untilAsserted(() -> assertThat(running("scaled")).hasSize(1));
     assertThat(three).containsAll(running("scaled"));
   }
 
@@ -138,7 +135,6 @@ final class OneNodeTest {
         "-c",
         "echo one; echo two >&2; sleep 1000");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> {
               Ran logs = docker.run("service", "logs", "speaks");
@@ -169,7 +165,6 @@ final class OneNodeTest {
     docker.ok("run", "--rm", "-v", "orders:/d", "alpine", "touch", "/d/x");
     docker.ok("volume", "rm", "orders");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(daemon.skep("log", "--commands", "--object", "orders").orThrow())
@@ -179,11 +174,8 @@ final class OneNodeTest {
   }
 
   private static void awaitWhy(String replaced, String words) {
+    await().untilAsserted(() -> assertThat(running("ended")).hasSize(1).doesNotContain(replaced));
     await()
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(running("ended")).hasSize(1).doesNotContain(replaced));
-    await()
-        .atMost(SOON)
         .untilAsserted(() -> assertThat(daemon.skep("why", "ended.1").orThrow()).contains(words));
   }
 
@@ -193,7 +185,6 @@ final class OneNodeTest {
     List<String> before = running("reborn");
     machine.docker().ok("kill", before.getFirst());
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> assertThat(running("reborn")).hasSize(1).doesNotContainAnyElementsOf(before));
     assertThat(docker.lines("service", "ps", "reborn", "--format", "{{.Name}}"))
@@ -232,7 +223,7 @@ final class OneNodeTest {
   void aRemovedServiceTakesItsContainersAlong() {
     create("brief", "--replicas", "2");
     docker.ok("service", "rm", "brief");
-    await().atMost(SOON).untilAsserted(() -> assertThat(all("brief")).isEmpty());
+    await().untilAsserted(() -> assertThat(all("brief")).isEmpty());
     assertThat(docker.run("service", "ps", "brief").err()).contains("no such service: brief");
   }
 
@@ -317,7 +308,6 @@ final class OneNodeTest {
     docker.ok("service", "update", "-q", "--no-resolve-image", "--network-rm", "lan", "inside");
     docker.ok("network", "rm", "lan", "here");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(machine.docker().lines("network", "ls", "--format", "{{.Name}}"))

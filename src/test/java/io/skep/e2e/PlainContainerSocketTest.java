@@ -1,5 +1,6 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.ComposeTools;
@@ -10,9 +11,7 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +27,6 @@ final class PlainContainerSocketTest {
   private static final String BIND = "-v /var/run/docker.sock:/var/run/docker.sock";
   private static final String INIT = "docker swarm init --advertise-addr 127.0.0.1";
   private static final String NODES = "docker node ls";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static EngineHost host;
   private static SkepDaemon daemon;
 
@@ -55,7 +53,7 @@ final class PlainContainerSocketTest {
   /** Runs a script whose docker command uses Skep. */
   private static String onHost(String script) {
     String whole = "export DOCKER_HOST=" + daemon.uri() + "; " + script;
-    return Ran.of(LIMIT, host.inside(List.of("sh", "-ec", whole))).orThrow().strip();
+    return Ran.of(host.inside(List.of("sh", "-ec", whole))).orThrow().strip();
   }
 
   private static Ran inside(String container, String script) {
@@ -63,9 +61,7 @@ final class PlainContainerSocketTest {
   }
 
   private static void soonSays(String container, String script, String text) {
-    Awaitility.await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
+    await()
         .untilAsserted(
             () -> assertThat(inside(container, "exec 2>&1; " + script).out()).contains(text));
   }

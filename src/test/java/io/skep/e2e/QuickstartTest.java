@@ -10,7 +10,6 @@ import io.skep.testbed.Ran;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +26,6 @@ final class QuickstartTest {
   /** Absolute, as entering the namespaces of a host changes the working directory. */
   private static final String SKEP = Path.of("skep").toAbsolutePath().toString();
 
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-
   @AfterEach
   void clear(EngineHost host) {
     host.removeContainers();
@@ -41,7 +38,7 @@ final class QuickstartTest {
     try (AutoCloseable _ = () -> launcher(host, folder, "stop")) {
       String first = launcher(host, folder, "quickstart").orThrow();
       assertThat(first).contains("swarm init", "converged", "2/2", "export DOCKER_HOST=" + api);
-      DockerCli docker = new DockerCli(URI.create(api), Duration.ofSeconds(60));
+      DockerCli docker = new DockerCli(URI.create(api));
       assertThat(docker.ok("service", "ls", "--format", "{{.Name}}")).isEqualTo("sample");
 
       String second = launcher(host, folder, "quickstart").orThrow();
@@ -58,22 +55,19 @@ final class QuickstartTest {
     Path folder = Files.createTempDirectory(host.folder(), "quick");
     // The host has no network to download them.
     CassandraServer.linkLibraries(host.folder().resolve("cache/skep/toolchain"));
-    DockerCli docker = new DockerCli(URI.create("unix://" + folder + "/skep.sock"), LIMIT);
+    DockerCli docker = new DockerCli(URI.create("unix://" + folder + "/skep.sock"));
     try (AutoCloseable _ = () -> launcher(host, folder, "stop")) {
       assertThat(launcher(host, folder, "quickstart", "--journal", "cassandra").orThrow())
           .contains("starting Cassandra", "2/2", "WARNING: Writes to keyspace skep need 1");
       assertThat(folder.resolve("data/swarm/journal.place")).content().startsWith("cassandra");
       String doctor =
-          Ran.of(
-                  LIMIT,
-                  host.inside(skep(host, "doctor", "--host", "unix://" + folder + "/skep.sock")))
+          Ran.of(host.inside(skep(host, "doctor", "--host", "unix://" + folder + "/skep.sock")))
               .out();
       assertThat(doctor).containsPattern("cassandra +warning +Writes to keyspace skep");
       String id = docker.ok("service", "ls", "-q");
 
       launcher(host, folder, "stop").orThrow();
-      assertThat(Ran.of(LIMIT, host.inside(List.of("ss", "-ltn"))).orThrow())
-          .doesNotContain(":19042");
+      assertThat(Ran.of(host.inside(List.of("ss", "-ltn"))).orThrow()).doesNotContain(":19042");
       assertThat(launcher(host, folder, "quickstart", "--journal=raft").err())
           .contains("was set up with another journal");
       assertThat(launcher(host, folder, "quickstart").orThrow())
@@ -87,7 +81,7 @@ final class QuickstartTest {
       assertThat(advice)
           .contains("to 9999 of the log", "It keeps running for: skep journal repair");
       String[] repair = advice.substring(advice.lastIndexOf("journal repair")).strip().split(" ");
-      assertThat(Ran.of(LIMIT, host.inside(skep(host, repair))).out()).contains("missing: events");
+      assertThat(Ran.of(host.inside(skep(host, repair))).out()).contains("missing: events");
     }
   }
 
@@ -100,9 +94,7 @@ final class QuickstartTest {
   @Test
   void anEngineThatDoesNotAnswerIsNamed(EngineHost host) {
     Ran ran =
-        Ran.of(
-            LIMIT,
-            host.inside(List.of(SKEP, "quickstart", "--engine", "unix:///nonexistent.sock")));
+        Ran.of(host.inside(List.of(SKEP, "quickstart", "--engine", "unix:///nonexistent.sock")));
     assertThat(ran.exit()).isEqualTo(1);
     assertThat(ran.err()).contains("no Docker Engine answers at unix:///nonexistent.sock");
   }
@@ -111,7 +103,6 @@ final class QuickstartTest {
   void anEngineOnAnotherHostIsRefused(EngineHost host) {
     Ran ran =
         Ran.of(
-            LIMIT,
             host.inside(
                 List.of(
                     "env", "SKEP_NO_BUILD=1", "DOCKER_HOST=ssh://elsewhere", SKEP, "quickstart")));
@@ -140,6 +131,6 @@ final class QuickstartTest {
     line.addAll(List.of("--engine", host.engineUri().toString()));
     line.addAll(List.of("--data-dir", folder + "/data"));
     line.addAll(List.of("--host", "unix://" + folder + "/skep.sock"));
-    return Ran.of(LIMIT, host.inside(line));
+    return Ran.of(host.inside(line));
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RegistryLoginTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static String service(String name, String image) {
     return "%s: {image: '%s', deploy: {update_config: {monitor: 1s}}}".formatted(name, image);
@@ -32,7 +30,7 @@ final class RegistryLoginTest {
   private record Client(SkepDaemon daemon, Path config) {
     Ran run(ProcessBuilder command) {
       command.environment().put("DOCKER_CONFIG", config.toString());
-      return Ran.of(LIMIT, command);
+      return Ran.of(command);
     }
 
     Ran docker(String... arguments) {
@@ -72,7 +70,7 @@ final class RegistryLoginTest {
       late.deploy(service("web", two), "--with-registry-auth", "--prune").orThrow();
 
       registry.cleanHost();
-      daemon.skep(LIMIT, "undo", "--yes", "--stack", "shop").orThrow();
+      daemon.skep("undo", "--yes", "--stack", "shop").orThrow();
       assertThat(image(daemon, "shop_web")).startsWith(one);
       assertThat(image(daemon, "shop_job")).startsWith(job);
 
@@ -89,7 +87,7 @@ final class RegistryLoginTest {
       assertThat(image(daemon, "shop_web")).startsWith(two);
 
       registry.cleanHost();
-      daemon.skep(LIMIT, "rollback", "shop_web", "--revision", "1").orThrow();
+      daemon.skep("rollback", "shop_web", "--revision", "1").orThrow();
       awaitRunning(host, one);
 
       // A failed deployment is taken back, but not the login that it has brought.
@@ -114,9 +112,7 @@ final class RegistryLoginTest {
   }
 
   private static void awaitRunning(EngineHost host, String image) {
-    await()
-        .atMost(LIMIT)
-        .until(() -> host.docker().ok("ps", "--format", "{{.Image}}").contains(image));
+    await().until(() -> host.docker().ok("ps", "--format", "{{.Image}}").contains(image));
   }
 
   @Test
@@ -153,7 +149,6 @@ final class RegistryLoginTest {
             .docker("service", "create", "-d", "--name=bank", "--restart-condition=none", other)
             .orThrow();
         await()
-            .atMost(LIMIT)
             .untilAsserted(
                 () ->
                     assertThat(daemon.docker().ok("service", "ps", "bank"))
@@ -161,13 +156,12 @@ final class RegistryLoginTest {
                         .doesNotContain("No such image"));
         assertThat(daemon.skep("why", "bank.1").out())
             .contains("no basic auth credentials", "--with-registry-auth");
-        assertThat(daemon.skep(LIMIT, "run", "bank", "--", "true").err())
+        assertThat(daemon.skep("run", "bank", "--", "true").err())
             .contains("no basic auth credentials");
 
         host.docker().ok("tag", "busybox", other);
         daemon.docker().ok("service", "update", "-d", "--force", "--args", "sleep 999", "bank");
         await()
-            .atMost(LIMIT)
             .until(
                 () ->
                     daemon
@@ -190,9 +184,8 @@ final class RegistryLoginTest {
         registry.changePassword("a-second-secret");
         Files.writeString(secret, "a-second-secret");
         registry.push("shop/web:1");
-        await().atMost(LIMIT).until(() -> !spec(daemon).equals(first));
+        await().until(() -> !spec(daemon).equals(first));
         await()
-            .atMost(LIMIT)
             .until(
                 () ->
                     daemon

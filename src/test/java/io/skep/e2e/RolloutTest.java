@@ -1,14 +1,13 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /** Failing updates, pauses, rollbacks and jobs, with the stock command and real containers. */
 @EngineTest
 final class RolloutTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   private static SkepDaemon daemon;
   private static DockerCli docker;
@@ -62,9 +60,7 @@ final class RolloutTest {
   void anUpdateThatFailsRollsBackWhereItIsToldTo() {
     create("returns", "--replicas", "2", "--update-failure-action", "rollback");
     docker.run("service", "update", "--args", "false", "returns");
-    await()
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(status("returns")).isEqualTo("rollback_completed"));
+    await().untilAsserted(() -> assertThat(status("returns")).isEqualTo("rollback_completed"));
     assertThat(
             docker.ok(
                 "service",

@@ -1,11 +1,10 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.ShellSession;
 import io.skep.testbed.SkepDaemon;
@@ -59,7 +58,7 @@ final class RunTest {
     Files.writeString(folder.resolve("word"), "sesame\n");
     Files.writeString(folder.resolve("shop.yaml"), STACK);
     ok("docker swarm init --advertise-addr 127.0.0.1 && " + DEPLOY + "shop");
-    await().atMost(LocalDaemon.SOON).until(() -> ok("docker service ls").contains("1/1"));
+    await().until(() -> ok("docker service ls").contains("1/1"));
   }
 
   @AfterAll
@@ -106,10 +105,7 @@ final class RunTest {
     String lookUp =
         "for n in tasks.shop_web www front; do nslookup -type=a $n | grep 'Address: 10'; done";
     String inReplica = "docker exec shop_web.1 sh -c \"" + lookUp.replace("$", "\\$") + "\"";
-    String names =
-        await()
-            .atMost(LocalDaemon.SOON)
-            .until(() -> shell(inReplica).out(), all -> all.lines().count() == 3);
+    String names = await().until(() -> shell(inReplica).out(), all -> all.lines().count() == 3);
     try (ShellSession user = open("exec skep run shop_web -- sh")) {
       user.type("echo up\n");
       user.see("up");
@@ -174,7 +170,7 @@ final class RunTest {
       assertThat(second.exit()).isEqualTo(125);
     }
     awaitNoContainer();
-    await().atMost(LocalDaemon.SOON).until(() -> !ok("docker network ls").contains("other"));
+    await().until(() -> !ok("docker network ls").contains("other"));
   }
 
   private static void fails(String script, int exit, String words) {
@@ -184,7 +180,7 @@ final class RunTest {
   }
 
   private static void awaitNoContainer() {
-    await().atMost(LocalDaemon.SOON).until(() -> ok("docker ps -aqf label=io.skep.run").isEmpty());
+    await().until(() -> ok("docker ps -aqf label=io.skep.run").isEmpty());
   }
 
   private static ShellSession open(String script) throws IOException {

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.files.Directories;
 import io.skep.testbed.DockerCli;
@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Secrets and configs on real containers with the stock {@code docker} command. */
 @EngineTest
 final class SecretsTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final String FIRST = "first-hidden-value-4711";
   private static final String SECOND = "second-hidden-value-4712";
 
@@ -73,7 +71,6 @@ final class SecretsTest {
         "-c",
         "ls -ln /run/secrets/it; cat /run/secrets/it /etc/app.conf; echo; sleep 1000");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(docker.ok("service", "logs", "--raw", "reader"))
@@ -97,7 +94,6 @@ final class SecretsTest {
         "source=two,target=it",
         "reader");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> assertThat(docker.ok("service", "logs", "--raw", "reader")).contains(SECOND));
     docker.ok("secret", "rm", "one");
@@ -128,7 +124,6 @@ final class SecretsTest {
    */
   private static void readsItsSecretAfter(String command, String container) {
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> {
               assertThat(docker.run(command, container).exit()).isZero();

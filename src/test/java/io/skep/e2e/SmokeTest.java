@@ -1,14 +1,13 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.JsonServer;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher starts a real daemon, which keeps a write over kill -9. Needs no root. */
 final class SmokeTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   @TempDir Path folder;
   private Process daemon;
@@ -44,10 +42,9 @@ final class SmokeTest {
       start(engine);
 
       await()
-          .atMost(SOON)
           .untilAsserted(
               () ->
-                  assertThat(Ran.of(SOON, skep("why", "web")).orThrow())
+                  assertThat(Ran.of(skep("why", "web")).orThrow())
                       .contains(System.getProperty("user.name") + " created web: image a:1"));
       daemon.destroy();
       assertThat(daemon.waitFor()).isZero();
@@ -66,11 +63,11 @@ final class SmokeTest {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
-    await().atMost(SOON).untilAsserted(() -> assertThat(log).content().contains("skep: ready"));
+    await().untilAsserted(() -> assertThat(log).content().contains("skep: ready"));
   }
 
   private void post(String path, String body) {
-    Ran.of(SOON, skep("api", "POST", path, "-d", body.replace('\'', '"'))).orThrow();
+    Ran.of(skep("api", "POST", path, "-d", body.replace('\'', '"'))).orThrow();
   }
 
   private ProcessBuilder skep(String... arguments) {

@@ -1,5 +1,6 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineHost;
@@ -7,15 +8,12 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** A service whose task on one host uses a mounted socket, by this machine's docker command. */
 record SocketClient(EngineHost host, String service) {
   static final String MOUNT = "--mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock";
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   /** Creates the service, without waiting for it; the options are separated by spaces. */
   static SocketClient create(SkepDaemon manager, EngineHost host, String name, String options) {
@@ -37,8 +35,7 @@ record SocketClient(EngineHost host, String service) {
 
   /** Waits for the running container, and returns its name, which is the task's. */
   String task() {
-    return Awaitility.await("a task of " + service)
-        .atMost(SOON)
+    return await("a task of " + service)
         .until(
             () ->
                 host.docker()
@@ -53,10 +50,6 @@ record SocketClient(EngineHost host, String service) {
 
   /** Repeats a script until it prints this text, as output or as an error. */
   void soonSays(String script, String text) {
-    Awaitility.await()
-        .atMost(SOON)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(() -> assertThat(run("exec 2>&1; " + script).out()).contains(text));
+    await().untilAsserted(() -> assertThat(run("exec 2>&1; " + script).out()).contains(text));
   }
 }

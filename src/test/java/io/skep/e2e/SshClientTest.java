@@ -10,7 +10,6 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +107,6 @@ final class SshClientTest {
         """;
     String path = Path.of("").toAbsolutePath() + ":" + ComposeTools.path();
     return Ran.of(
-        Duration.ofMinutes(3),
         host.inside(List.of("sh", "-ec", setting + script, host.folder().toString(), path)));
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -11,7 +11,6 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class StackTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final Path EXAMPLE = Path.of("deploy/example");
 
   private static SkepDaemon daemon;
@@ -89,7 +87,6 @@ final class StackTest {
       assertThat(docker.ok(kind, "ls", "-q", "--filter", ours)).as(kind).isEmpty();
     }
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> assertThat(docker.ok("ps", "-aq", "--filter", "name=shop_")).isEmpty());
     Ran gone = docker.run("stack", "ps", "shop");
@@ -127,7 +124,6 @@ final class StackTest {
 
   private static void awaitServices(String... services) {
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(
@@ -139,7 +135,6 @@ final class StackTest {
 
   private static void awaitUpdate(String state) {
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(inspectWeb("{{with .UpdateStatus}}{{.State}}{{end}}")).isEqualTo(state));

@@ -1,12 +1,11 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
@@ -64,7 +63,6 @@ final class TakeOverTest {
   private void assertNotes(String container, String... expected) {
     String notes = "for d in named bound anonymous image; do echo $(cat /$d/log); done";
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(daemon.docker().run("exec", container, "sh", "-c", notes).out().lines())
@@ -90,7 +88,7 @@ final class TakeOverTest {
             "up",
             "-d");
     up.environment().put("DOCKER_HOST", host.engineUri().toString());
-    Ran.of(Duration.ofMinutes(2), up).orThrow();
+    Ran.of(up).orThrow();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,10 +33,7 @@ final class UserNamespacesTest {
       String image = host.folder() + "/image.tar";
       host.docker().ok("save", "-o", image, "busybox");
       host.stopEngine();
-      Ran.of(
-              Duration.ofMinutes(1),
-              host.inside(List.of("sh", "-ec", RANGES, host.folder().toString())))
-          .orThrow();
+      Ran.of(host.inside(List.of("sh", "-ec", RANGES, host.folder().toString()))).orThrow();
       host.startEngine();
       host.docker().ok("load", "-i", image);
       SkepDaemon daemon = SkepDaemon.start(host);

@@ -1,7 +1,7 @@
 package io.skep.e2e;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
 import io.skep.testbed.EngineHost;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class VolumeGateTest {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
 
   /** Adds a line to its rows at each start, like a database that is written to. */
   private static final List<String> DATABASE =
@@ -92,11 +90,9 @@ final class VolumeGateTest {
         .contains("starts with an empty volume db");
     assertThat(skep("data accept --yes reset").orThrow()).contains("goes on without");
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () -> assertThat(skep("health --services").orThrow()).doesNotContain("changing"));
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThat(skep("data volumes").orThrow())
@@ -197,7 +193,6 @@ final class VolumeGateTest {
     assertThat(docker("volume prune --force")).doesNotContain(volume);
     // An engine before 23 knows no difference, and its own prune takes all unused volumes.
     await()
-        .atMost(LIMIT)
         .ignoreExceptions()
         .until(() -> !docker("volume inspect " + volume).contains("com.docker.volume.anonymous"));
     docker("service scale -d adopter=1");
@@ -281,14 +276,11 @@ final class VolumeGateTest {
   }
 
   private void awaitNoContainers() {
-    await().atMost(LIMIT).until(() -> host.docker().lines("ps", "-aq").isEmpty());
+    await().until(() -> host.docker().lines("ps", "-aq").isEmpty());
   }
 
   private static void awaitText(Supplier<String> text, String... parts) {
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(() -> assertThat(text.get()).contains(parts));
+    await().untilAsserted(() -> assertThat(text.get()).contains(parts));
   }
 
   private static String[] with(String options) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.raft.CrashWriter;
 import io.skep.journal.raft.TestJournal;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ final class CrashTest {
         }
       }
     }
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   private void note(String line) {

@@ -1,5 +1,6 @@
 package io.skep.journal;
 
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,9 +15,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,7 +143,7 @@ public abstract class EventLogContract {
       writeAll(journal, "a", 10);
       try (var _ = journal.log().subscribe(2, events -> seen.addAll(indexes(events)))) {
         writeAll(journal, "b", 10);
-        Awaitility.await().atMost(LIMIT_SECONDS, TimeUnit.SECONDS).until(() -> seen.size() == 19);
+        await().until(() -> seen.size() == 19);
       }
       journal.writeText("c", 1, "after the end of the subscription");
       assertThat(seen).containsExactlyElementsOf(LongStream.rangeClosed(3, 21).boxed().toList());

@@ -1,5 +1,6 @@
 package io.skep.journal;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.files.Directories;
@@ -15,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ final class InterruptedChangeTest {
 
   private void start(String... names) throws IOException {
     managers = new TestManagers(dir, 1 << 20).with(names);
-    TestManagers.await(managers.leader().managers().transferLeadership("lead"));
+    await(managers.leader().managers().transferLeadership("lead"));
     managers.writeAll("a", 1, 10);
     managers.awaitSame();
   }
@@ -83,7 +83,7 @@ final class InterruptedChangeTest {
   }
 
   private void awaitStuck() {
-    Awaitility.await().during(LONG).until(() -> !missing.isEmpty());
+    await().during(LONG).until(() -> !missing.isEmpty());
   }
 
   private void killLeader() {
@@ -105,8 +105,8 @@ final class InterruptedChangeTest {
     awaitStuck();
     killLeader();
     assertWrites();
-    TestManagers.await(managers.leader().managers().remove("x"));
-    TestManagers.await(managers.get("x").managers().removed());
+    await(managers.leader().managers().remove("x"));
+    await(managers.get("x").managers().removed());
 
     managers.stop("x");
     Directories.delete(dir.resolve("x"));
@@ -132,10 +132,7 @@ final class InterruptedChangeTest {
     }
     killLeader();
     var survivor = managers.get("a").managers();
-    Awaitility.await()
-        .atMost(LONG.multipliedBy(45))
-        .during(LONG)
-        .until(() -> completed.get() && survivor.leader().isEmpty());
+    await().during(LONG).until(() -> completed.get() && survivor.leader().isEmpty());
     if (restarts) {
       managers.start("x", Start.JOIN);
     } else {
@@ -150,7 +147,7 @@ final class InterruptedChangeTest {
   void aNewMemberCanLeadAtOnce() throws IOException {
     start("lead", "a", "b");
     managers.join("x");
-    TestManagers.await(managers.leader().managers().transferLeadership("x"));
+    await(managers.leader().managers().transferLeadership("x"));
     assertWrites();
     assertThat(managers.leaderName()).isEqualTo("x");
   }
@@ -192,7 +189,7 @@ final class InterruptedChangeTest {
     managers.stop("b");
     killLeader();
     var survivor = managers.get("a").managers();
-    Awaitility.await().during(LONG).until(() -> survivor.leader().isEmpty());
+    await().during(LONG).until(() -> survivor.leader().isEmpty());
     managers.start("b", Start.JOIN);
     assertWrites();
   }

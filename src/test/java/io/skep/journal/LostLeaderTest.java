@@ -1,11 +1,11 @@
 package io.skep.journal;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.raft.TestManagers;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +38,7 @@ final class LostLeaderTest {
   void aLeaderThatIsGoneIsReplacedThoughNobodyWasSilentForLong() {
     var before = managers.leader().leadership().term();
     managers.vanish("m1");
-    Awaitility.await()
+    await()
         .until(
             () ->
                 managers.get("m2").leadership().isReady()

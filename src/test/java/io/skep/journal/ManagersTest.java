@@ -1,5 +1,6 @@
 package io.skep.journal;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,9 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -100,9 +99,7 @@ final class ManagersTest {
     managers.writeAll("a", 1, 10);
     managers.awaitSame();
     managers.silence("m1");
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> !managers.leaderName().equals("m1"));
+    await().until(() -> !managers.leaderName().equals("m1"));
     managers.writeAll("a", 11, 20);
     assertThat(TestManagers.payloadsOf(managers.leader(), "a")).hasSize(20);
   }
@@ -144,9 +141,7 @@ final class ManagersTest {
     managers.start("m3", Start.FOUND);
     // It returns with a much higher term than the others: they elect a leader again, and a write
     // now would be fenced.
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> managers.leader().leadership().term() > 1_000);
+    await().until(() -> managers.leader().leadership().term() > 1_000);
     managers.writeAll("a", 21, 30);
     managers.awaitSame();
     assertThat(TestManagers.payloadsOf(managers.get("m3"), "a")).hasSize(30);
@@ -179,13 +174,11 @@ final class ManagersTest {
         .start("m2", Start.JOIN)
         .log()
         .subscribe(0, events -> events.forEach(event -> seen.add(event.index())));
-    TestManagers.await(managers.get("m1").managers().add("m2", managers.address("m2")));
+    await(managers.get("m1").managers().add("m2", managers.address("m2")));
     managers.awaitSame();
     assertFollowed(managers.get("m2"), seen);
-    TestManagers.await(managers.get("m1").managers().transferLeadership("m2"));
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> managers.get("m2").leadership().isReady());
+    await(managers.get("m1").managers().transferLeadership("m2"));
+    await().until(() -> managers.get("m2").leadership().isReady());
     managers.writeAll("by-m2", 1, 5);
     managers.awaitSame();
     assertThat(TestManagers.payloadsOf(managers.get("m1"), "by-m2")).hasSize(5);
@@ -199,8 +192,8 @@ final class ManagersTest {
   @Test
   void aRemovedManagerIsToldSoAndTheOthersGoOn() throws IOException {
     managers.with("m1", "m2", "m3");
-    TestManagers.await(managers.leader().managers().remove("m2"));
-    TestManagers.await(managers.get("m2").managers().removed());
+    await(managers.leader().managers().remove("m2"));
+    await(managers.get("m2").managers().removed());
     assertThat(managers.get("m2").unavailable())
         .hasValueSatisfying(
             why -> assertThat(why.reason()).isEqualTo(JournalUnavailableException.Reason.REMOVED));
@@ -213,8 +206,8 @@ final class ManagersTest {
   void theLeaderCanBeRemoved() throws IOException {
     managers.with("m1", "m2", "m3");
     managers.writeAll("a", 1, 5);
-    TestManagers.await(managers.get("m1").managers().remove("m1"));
-    TestManagers.await(managers.get("m1").managers().removed());
+    await(managers.get("m1").managers().remove("m1"));
+    await(managers.get("m1").managers().removed());
     managers.stop("m1");
     managers.writeAll("a", 6, 8);
     assertThat(managers.leader().managers().members())
@@ -226,16 +219,16 @@ final class ManagersTest {
   void aManagerThatWasRemovedWhileItWasDownIsToldWhenItComesBack() throws IOException {
     managers.with("m1", "m2", "m3");
     managers.stop("m3");
-    TestManagers.await(managers.leader().managers().remove("m3"));
+    await(managers.leader().managers().remove("m3"));
     var back = managers.start("m3", Start.JOIN);
-    TestManagers.await(back.managers().removed());
+    await(back.managers().removed());
   }
 
   @Test
   void theLastManagerCannotBeRemoved() throws IOException {
     managers.with("m1");
     var leader = managers.leader();
-    assertThatThrownBy(() -> TestManagers.await(leader.managers().remove("m1")))
+    assertThatThrownBy(() -> await(leader.managers().remove("m1")))
         .hasRootCauseInstanceOf(MembershipException.class)
         .hasMessageContaining("last manager");
   }
@@ -244,8 +237,7 @@ final class ManagersTest {
   void onlyTheLeaderChangesTheGroupAndOthersNameIt() throws IOException {
     managers.with("m1", "m2");
     managers.awaitSame();
-    assertThatThrownBy(
-            () -> TestManagers.await(managers.get("m2").managers().add("m9", "127.0.0.1:1")))
+    assertThatThrownBy(() -> await(managers.get("m2").managers().add("m9", "127.0.0.1:1")))
         .hasRootCauseInstanceOf(MembershipException.class)
         .hasMessageContaining("m1 leads the managers");
   }
@@ -260,7 +252,7 @@ final class ManagersTest {
     managers.address("m9");
     managers.refuse("m9");
     var refused = managers.leader().managers().add("m9", managers.address("m9"));
-    assertThatThrownBy(() -> TestManagers.await(refused))
+    assertThatThrownBy(() -> await(refused))
         .hasRootCauseInstanceOf(MembershipException.class)
         .hasMessageContaining("could not connect to prospective new cluster member");
     assertThat(managers.leader().managers().members()).hasSize(1);
@@ -282,7 +274,7 @@ final class ManagersTest {
     for (long number = 1; !healthy.isDone(); number++) {
       managers.writeAll("busy", number, number);
     }
-    TestManagers.await(healthy);
+    await(healthy);
     assertThat(silent.toCompletableFuture()).isNotDone();
     assertThat(managers.leader().managers().members())
         .extracting(Manager::id)
@@ -311,7 +303,7 @@ final class ManagersTest {
     managers.with("m1", "m2", "m3");
     managers.move("m3");
     managers.writeAll("a", 1, 5);
-    TestManagers.await(managers.leader().managers().add("m3", managers.address("m3")));
+    await(managers.leader().managers().add("m3", managers.address("m3")));
     managers.awaitSame();
     managers.stop("m2");
     managers.writeAll("a", 6, 10);
@@ -327,9 +319,7 @@ final class ManagersTest {
     for (String name : all) {
       managers.move(name);
     }
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> all.stream().noneMatch(name -> managers.get(name).managers().hasQuorum()));
+    await().until(() -> all.stream().noneMatch(name -> managers.get(name).managers().hasQuorum()));
     for (String name : all) {
       for (String other : all) {
         managers.get(name).managers().redirect(other, managers.address(other));
@@ -337,7 +327,7 @@ final class ManagersTest {
     }
     managers.writeAll("a", 1, 5);
     for (String name : all) {
-      TestManagers.await(managers.leader().managers().add(name, managers.address(name)));
+      await(managers.leader().managers().add(name, managers.address(name)));
     }
     managers.writeAll("a", 6, 10);
     managers.awaitSame();
@@ -352,8 +342,7 @@ final class ManagersTest {
     managers.with("m1", "m2", "m3");
     managers.stop("m2");
     var leader = managers.get("m1").managers();
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
+    await()
         .until(
             () ->
                 leader.members().stream()
@@ -363,10 +352,8 @@ final class ManagersTest {
                                 && one.reachability() == Reachability.UNREACHABLE));
     assertThat(leader.hasQuorum()).isTrue();
     managers.stop("m3");
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !leader.hasQuorum());
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> !managers.get("m1").leadership().isReady());
+    await().until(() -> !leader.hasQuorum());
+    await().until(() -> !managers.get("m1").leadership().isReady());
     assertThat(managers.get("m1").log().readEntity(TermOpened.PERSISTENCE_ID)).isNotEmpty();
   }
 
@@ -422,7 +409,7 @@ final class ManagersTest {
 
   private static void assertFollowed(RaftJournal journal, CopyOnWriteArrayList<Long> seen) {
     long last = journal.log().lastIndex();
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> seen.size() >= last);
+    await().until(() -> seen.size() >= last);
     assertThat(seen).containsExactlyElementsOf(LongStream.rangeClosed(1, last).boxed().toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.journal;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.raft.TestManagers;
@@ -50,8 +51,8 @@ final class ManyManagersTest {
     while (managers.names().size() > 1) {
       String leader = managers.leaderName();
       String gone = managers.follower();
-      TestManagers.await(managers.get(leader).managers().remove(gone));
-      TestManagers.await(managers.get(gone).managers().removed());
+      await(managers.get(leader).managers().remove(gone));
+      await(managers.get(gone).managers().removed());
       managers.stop(gone);
       managers.writeAll("a", next, next);
       next++;

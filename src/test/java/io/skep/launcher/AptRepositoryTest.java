@@ -3,7 +3,6 @@ package io.skep.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +31,6 @@ final class AptRepositoryTest {
   private Ran sh(String script) {
     String program = Path.of("deploy/package/apt-repository.sh").toAbsolutePath().toString();
     return Ran.of(
-        LocalDaemon.SOON,
         new ProcessBuilder("bash", "-ec", TOOLS + script, program).directory(folder.toFile()));
   }
 

@@ -11,7 +11,6 @@ import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The package of the client alone, unpacked and started through a link, as a user would. */
 @Tag("integration")
 final class ClientPackageTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Set<String> ENTRIES = new HashSet<>();
 
   private static Path home = Path.of("");
@@ -49,7 +47,7 @@ final class ClientPackageTest {
         ln -s "../my tools/client/skep" bin/skep
         for tool in dirname readlink sed; do ln -s "$(command -v $tool)" bin; done
         """;
-    Ran.of(LIMIT, List.of("sh", "-ec", script, home.toString())).orThrow();
+    Ran.of(List.of("sh", "-ec", script, home.toString())).orThrow();
     try (Stream<Path> files = Files.walk(home.resolve("my tools"))) {
       for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
@@ -124,6 +122,6 @@ final class ClientPackageTest {
                 "PATH", home.resolve("bin").toString(),
                 "HOME", home.toString(),
                 "JAVA_HOME", System.getProperty("java.home")));
-    return Ran.of(LIMIT, skep);
+    return Ran.of(skep);
   }
 }

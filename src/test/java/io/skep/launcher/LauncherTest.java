@@ -7,7 +7,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,14 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which program the launcher starts. Java and Maven are scripts that print their arguments. */
 final class LauncherTest {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   @TempDir Path home;
 
   @BeforeEach
   void copyTheLauncher() throws IOException {
-    Ran.of(LIMIT, List.of("cp", "-R", "--parents", "skep", "deploy/launcher", home.toString()))
-        .orThrow();
+    Ran.of(List.of("cp", "-R", "--parents", "skep", "deploy/launcher", home.toString())).orThrow();
     program("jdk/bin/java", "echo java \"$@\"");
     program("jdk/bin/javac", "");
     program("jdk/bin/mvn", "");
@@ -93,7 +90,7 @@ final class LauncherTest {
   void aBuildWithSudoLeavesTheCheckoutToItsOwner() throws IOException {
     assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
     makeCheckout();
-    Ran.of(LIMIT, List.of("chown", "nobody", home.toString())).orThrow();
+    Ran.of(List.of("chown", "nobody", home.toString())).orThrow();
 
     skep("health").orThrow();
 
@@ -102,7 +99,7 @@ final class LauncherTest {
   }
 
   private void makeCheckout() throws IOException {
-    Ran.of(LIMIT, List.of("cp", "-R", "--parents", "pom.xml", "deploy/checkout", home.toString()))
+    Ran.of(List.of("cp", "-R", "--parents", "pom.xml", "deploy/checkout", home.toString()))
         .orThrow();
     Files.createDirectories(home.resolve("target/lib"));
   }
@@ -120,6 +117,6 @@ final class LauncherTest {
     command.environment().remove("SKEP_NO_BUILD");
     command.environment().put("JAVA_HOME", home + "/jdk");
     command.environment().put("PATH", home + "/jdk/bin:" + System.getenv("PATH"));
-    return Ran.of(LIMIT, command);
+    return Ran.of(command);
   }
 }

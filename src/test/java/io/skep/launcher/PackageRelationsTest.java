@@ -7,7 +7,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +60,7 @@ final class PackageRelationsTest {
     Files.writeString(
         folder.resolve("status"),
         installed.replace("Version:", "Status: install ok installed\nArchitecture: all\nVersion:"));
-    return Ran.of(Duration.ofMinutes(5), List.of("sh", "-ec", APT, "" + folder, suite))
+    return Ran.of(List.of("sh", "-ec", APT, "" + folder, suite))
         .orThrow()
         .lines()
         .filter(

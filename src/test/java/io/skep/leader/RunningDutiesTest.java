@@ -1,7 +1,7 @@
 package io.skep.leader;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** However a duty fails, it starts again, no other does, and its report says so. */
 final class RunningDutiesTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(10);
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
@@ -47,7 +46,7 @@ final class RunningDutiesTest {
                         PAUSE,
                         _ -> () -> failOnce(new NoClassDefFoundError("planted")))));
 
-    await().atMost(PATIENCE).until(() -> attempts.get() >= 3);
+    await().until(() -> attempts.get() >= 3);
     assertRestartedAlone(duties, "planted");
   }
 
@@ -68,7 +67,7 @@ final class RunningDutiesTest {
                           return () -> steps.add("end");
                         })));
 
-    await().atMost(PATIENCE).until(() -> steps.size() == 3);
+    await().until(() -> steps.size() == 3);
     assertRestartedAlone(duties, "planted");
     kit.stop(term);
     assertThat(steps).containsExactly("start", "end", "start", "end");
@@ -85,7 +84,7 @@ final class RunningDutiesTest {
                   return Behaviors.empty();
                 }));
 
-    await().atMost(PATIENCE).until(() -> attempts.get() == 2);
+    await().until(() -> attempts.get() == 2);
     assertRestartedAlone(duties, "planted");
   }
 
@@ -97,7 +96,7 @@ final class RunningDutiesTest {
                 "cron",
                 _ -> attempts.incrementAndGet() == 1 ? Behaviors.stopped() : Behaviors.empty()));
 
-    await().atMost(PATIENCE).until(() -> attempts.get() == 2);
+    await().until(() -> attempts.get() == 2);
     assertRestartedAlone(duties, "has stopped");
   }
 
@@ -164,7 +163,7 @@ final class RunningDutiesTest {
   }
 
   private void assertRestartedAlone(RunningDuties duties, String reason) {
-    await().atMost(PATIENCE).until(() -> bystanderStarts.get() > 0);
+    await().until(() -> bystanderStarts.get() > 0);
     assertThat(bystanderStarts).hasValue(1);
     assertThat(duties.status()).extracting(DutyStatus::state).containsOnly("running");
     assertThat(duties.status()).extracting(DutyStatus::failures).containsExactly(1L, 0L);

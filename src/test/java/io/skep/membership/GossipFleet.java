@@ -3,6 +3,7 @@ package io.skep.membership;
 import io.skep.ca.Credentials;
 import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.NodeId;
+import io.skep.testbed.Wait;
 import io.skep.testdata.TestPki;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** Many gossip members in this JVM, with the product's settings and real certificates. */
 final class GossipFleet implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final Duration LOOK = Duration.ofMillis(5);
 
   private final TestPki pki;
@@ -143,7 +143,7 @@ final class GossipFleet implements AutoCloseable {
   private static void awaitAll(
       String what, List<Gossip> by, BiPredicate<Gossip, NodeId> seen, NodeId... nodes) {
     List<Gossip> open = new ArrayList<>(by);
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long end = System.nanoTime() + Wait.TIMEOUT.toNanos();
     while (true) {
       open.removeIf(each -> List.of(nodes).stream().allMatch(node -> seen.test(each, node)));
       if (open.isEmpty()) {
@@ -152,7 +152,7 @@ final class GossipFleet implements AutoCloseable {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "waited %s for %s: %d of %d do not see it"
-                .formatted(LIMIT, what, open.size(), by.size()));
+                .formatted(Wait.TIMEOUT, what, open.size(), by.size()));
       }
       pause(LOOK);
     }

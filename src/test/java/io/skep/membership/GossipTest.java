@@ -1,7 +1,7 @@
 package io.skep.membership;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Gossip between the nodes of a swarm, on loopback with real certificates. */
 @Tag("integration")
 final class GossipTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
   private static final GossipSettings SETTINGS =
       new GossipSettings(
           Duration.ofMillis(500),
@@ -81,7 +80,7 @@ final class GossipTest {
   }
 
   private static void awaitSeen(Gossip by, String node, Liveness liveness) {
-    await(node + " " + liveness).atMost(SOON).until(() -> seen(by, node) == liveness);
+    await(node + " " + liveness).until(() -> seen(by, node) == liveness);
   }
 
   private static void awaitAll(List<Gossip> all, String... nodes) {
@@ -134,9 +133,7 @@ final class GossipTest {
     Gossip back = start(pki.worker("w2"), port);
     back.joinSeed(m1.address());
     awaitAll(List.of(m1, back), "m1", "w2");
-    await()
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(m1.missing()).containsExactly(new NodeId("w1")));
+    await().untilAsserted(() -> assertThat(m1.missing()).containsExactly(new NodeId("w1")));
   }
 
   @Test
@@ -151,7 +148,7 @@ final class GossipTest {
     Gossip back = start("w1");
     back.joinSeed(m1.address());
     awaitSeen(m1, "w1", Liveness.REACHABLE);
-    await().atMost(SOON).until(() -> back.nodes().size() == 2);
+    await().until(() -> back.nodes().size() == 2);
   }
 
   @Test
@@ -164,7 +161,7 @@ final class GossipTest {
     List<Map<NodeId, Liveness>> changes = new ArrayList<>();
     m1.listen(changes::add);
     w1.close();
-    await().atMost(SOON).until(() -> seen(m1, "w1") == null);
+    await().until(() -> seen(m1, "w1") == null);
     assertThat(changes).noneMatch(now -> now.containsValue(Liveness.UNREACHABLE));
     assertThat(m1.missing()).containsExactly(new NodeId("w1"));
     Gossip back = start("w1");
@@ -187,7 +184,7 @@ final class GossipTest {
     Gossip back = start(pki.worker("w1"), port);
     back.joinSeed(m1.address());
     awaitAll(List.of(m1, back), "m1", "w1");
-    await().atMost(SOON).until(() -> back.nodes().size() == 2 && m1.nodes().size() == 2);
+    await().until(() -> back.nodes().size() == 2 && m1.nodes().size() == 2);
   }
 
   /**
@@ -256,7 +253,7 @@ final class GossipTest {
     awaitAll(List.of(m1, w1), "m1", "w1");
     removed.add(new NodeId("w1"));
     m1.remove(new NodeId("w1"));
-    await().atMost(SOON).until(() -> seen(m1, "w1") == null);
+    await().until(() -> seen(m1, "w1") == null);
     Gossip w2 = start("w2");
     w2.joinSeed(m1.address());
     awaitAll(List.of(m1, w2), "m1", "w2");

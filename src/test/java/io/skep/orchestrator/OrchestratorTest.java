@@ -1,7 +1,7 @@
 package io.skep.orchestrator;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
@@ -41,6 +41,7 @@ import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.Specs;
 import io.skep.state.LiveView;
 import io.skep.state.Versioned;
+import io.skep.testbed.Wait;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +61,6 @@ import org.junit.jupiter.api.Test;
 /** The leader's actors, with entities in memory and an agent that is controlled by the test. */
 @Tag("integration")
 final class OrchestratorTest {
-  private static final Duration SOON = Duration.ofSeconds(30);
 
   /** A heartbeat interval so long that silent agents do not count as down during a test. */
   private static final Duration RARELY = Duration.ofMinutes(1);
@@ -139,7 +139,7 @@ final class OrchestratorTest {
 
   /** Returns the next assignments, and records them. */
   private Assignments next() {
-    return note(agent.expectMessageClass(Assignments.class, SOON));
+    return note(agent.expectMessageClass(Assignments.class, Wait.TIMEOUT));
   }
 
   /**
@@ -148,7 +148,7 @@ final class OrchestratorTest {
    */
   private void awaitStored(long expected) {
     while (true) {
-      switch (agent.receiveMessage(SOON)) {
+      switch (agent.receiveMessage(Wait.TIMEOUT)) {
         case Assignments orders -> note(orders);
         case ReportsStored stored -> {
           assertThat(stored.batch()).isEqualTo(expected);
@@ -273,12 +273,11 @@ final class OrchestratorTest {
         .until(
             () ->
                 live.current().node(node).map(Versioned::value).filter(Node::isReady).isPresent());
-    await().atMost(SOON).until(() -> live.current().node(node).orElseThrow().value().isDown());
+    await().until(() -> live.current().node(node).orElseThrow().value().isDown());
     assertThat(live.current().node(node).orElseThrow().value().status().message())
         .startsWith("heartbeat failure: silent for ");
     // On a busy machine it may have gone down twice, and must then stay up for a while first.
     await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               leader.tell(new DispatcherMessage.Heartbeat(node, agent.ref()));
@@ -332,7 +331,7 @@ final class OrchestratorTest {
     commands.service(
         id, new ServiceCommand.CreateService(Specs.replicated("typo", 3_000).build()), user);
 
-    await().atMost(SOON).until(() -> created() > 0 && live.current().tasks().isEmpty());
+    await().until(() -> created() > 0 && live.current().tasks().isEmpty());
 
     assertThat(created()).isEqualTo(Batches.SIZE);
   }

@@ -1,7 +1,7 @@
 package io.skep.releases;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -11,11 +11,11 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class Exchanges implements AutoCloseable {
     this.client =
         new ApacheDockerHttpClient.Builder()
             .dockerHost(URI.create(host))
-            .responseTimeout(LocalDaemon.SOON)
+            .responseTimeout(Wait.TIMEOUT)
             .build();
   }
 
@@ -55,12 +55,7 @@ final class Exchanges implements AutoCloseable {
       return checked(line, expected);
     }
     Answer[] last = new Answer[1];
-    await(line)
-        .atMost(LocalDaemon.SOON)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(100))
-        .pollInSameThread()
-        .untilAsserted(() -> last[0] = checked(line, expected));
+    await(line).untilAsserted(() -> last[0] = checked(line, expected));
     return last[0];
   }
 

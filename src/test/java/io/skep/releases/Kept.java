@@ -1,6 +1,5 @@
 package io.skep.releases;
 
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +48,7 @@ public record Kept(String commit) {
   }
 
   static Path unpack(Path archive, Path folder) {
-    Ran.of(LocalDaemon.SOON, List.of("tar", "-xf", "" + archive, "-C", "" + folder)).orThrow();
+    Ran.of(List.of("tar", "-xf", "" + archive, "-C", "" + folder)).orThrow();
     return folder.resolve("data");
   }
 }

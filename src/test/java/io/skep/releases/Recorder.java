@@ -1,10 +1,9 @@
 package io.skep.releases;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.releases.Exchanges.Answer;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +55,7 @@ public final class Recorder {
 
   private void record() throws IOException, InterruptedException {
     Set<String> flags = Declared.launcherFlags();
-    Ran.of(LocalDaemon.SOON, release(classPath, "flags")).orThrow().lines().forEach(flags::add);
+    Ran.of(release(classPath, "flags")).orThrow().lines().forEach(flags::add);
     write("flags.txt", flags);
     Set<String> routes = Declared.routesInSource();
     routes.addAll(Declared.operations());
@@ -70,8 +69,7 @@ public final class Recorder {
     try (EmptyEngine engine = new EmptyEngine()) {
       recordDaemon(engine, routes);
     }
-    Ran.of(LocalDaemon.SOON, List.of("tar", "-C", "" + work, "-czf", out + "/data.tar.gz", "data"))
-        .orThrow();
+    Ran.of(List.of("tar", "-C", "" + work, "-czf", out + "/data.tar.gz", "data")).orThrow();
   }
 
   private void recordDaemon(EmptyEngine engine, Set<String> routes)
@@ -81,7 +79,7 @@ public final class Recorder {
             .inheritIO()
             .start();
     try (Exchanges api = new Exchanges("unix://" + work + "/data.sock")) {
-      await().atMost(LocalDaemon.SOON).until(() -> Files.exists(work.resolve("data.sock")));
+      await().until(() -> Files.exists(work.resolve("data.sock")));
       var _ = api.run(INIT, _ -> {});
       recordFields(api, routes);
       recordMetrics(api);

@@ -1,12 +1,11 @@
 package io.skep.releases;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.model.Default;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,9 +62,7 @@ final class ReleaseScriptTest {
       SkepDaemon daemon = SkepDaemon.prepared(host, stored.data(host.folder()));
       daemon.restart();
       int format = ReleaseScript.format(daemon);
-      await()
-          .atMost(LocalDaemon.SOON)
-          .untilAsserted(() -> daemon.skep("upgrade", "finish").orThrow());
+      await().untilAsserted(() -> daemon.skep("upgrade", "finish").orThrow());
       afterUpgrade.accept(daemon);
       String results = ReleaseScript.run(host, daemon, Path.of(""), format);
       System.out.println(Files.readString(host.folder().resolve("steps.log")));

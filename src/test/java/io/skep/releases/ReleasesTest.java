@@ -1,8 +1,8 @@
 package io.skep.releases;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.proof.ExportedEvent;
 import io.skep.audit.proof.ForgedException;
@@ -70,9 +70,7 @@ final class ReleasesTest {
           .containsExactlyInAnyOrderElementsOf(release.lines("events.txt"));
       daemon.create("new");
       daemon.skep("rollback", "web").orThrow();
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> daemon.skep("upgrade").out().contains(Release.CURRENT.version()));
+      await().until(() -> daemon.skep("upgrade").out().contains(Release.CURRENT.version()));
       if (format == Release.FIRST.format()) {
         requireNewFeaturesRefused(daemon, api);
       }
@@ -119,9 +117,7 @@ final class ReleasesTest {
     api.run(
         "GET /tasks?filters={\"service\":{\"new\":true}} | until /0/Status/State running", _ -> {});
     api.send("POST /containers/new.1/exec {\"Cmd\":[\"date\"]}");
-    await()
-        .atMost(LocalDaemon.SOON)
-        .untilAsserted(() -> assertThat(daemon.skep("log").out()).contains("'exec date'"));
+    await().untilAsserted(() -> assertThat(daemon.skep("log").out()).contains("'exec date'"));
   }
 
   @Test

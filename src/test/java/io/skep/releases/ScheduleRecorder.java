@@ -1,8 +1,7 @@
 package io.skep.releases;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +32,7 @@ public final class ScheduleRecorder {
         "POST /skep/v1/upgrade/finish",
         create("third", MONDAYS));
     String archive = Kept.ALL.resolve("schedules.tar.gz").toString();
-    Ran.of(LocalDaemon.SOON, List.of("tar", "-C", "" + work, "-czf", archive, "data")).orThrow();
+    Ran.of(List.of("tar", "-C", "" + work, "-czf", archive, "data")).orThrow();
   }
 
   static String spec(String name, String cron, String image) {
@@ -58,7 +57,7 @@ public final class ScheduleRecorder {
               .inheritIO()
               .start();
       try {
-        await().atMost(LocalDaemon.SOON).until(() -> Files.exists(socket));
+        await().until(() -> Files.exists(socket));
         for (String request : requests) {
           var _ = api.run(request, _ -> {});
         }

@@ -1,16 +1,14 @@
 package io.skep.releases;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.skep.testbed.FreePorts;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -68,13 +66,10 @@ final class ThinnedHistory {
           api.run("GET /nodes | until /0/Status/State ready", _ -> {});
           churn(api, 2);
           await()
-              .atMost(LocalDaemon.SOON)
-              .pollInterval(Duration.ofSeconds(1))
               .until(
                   () -> {
                     export("whole.gz");
                     return Ran.of(
-                                LocalDaemon.SOON,
                                 List.of(
                                     "zgrep", "-q", "history-removed.*emptied", out + "/whole.gz"))
                             .exit()
@@ -127,7 +122,6 @@ final class ThinnedHistory {
 
   private void export(String name) {
     Ran.of(
-            LocalDaemon.SOON,
             List.of(
                 "curl",
                 "-sSf",
@@ -153,7 +147,7 @@ final class ThinnedHistory {
               .redirectOutput(work.resolve("daemon.log").toFile())
               .start();
       try (Exchanges api = new Exchanges("unix://" + work + "/data.sock")) {
-        await().atMost(LocalDaemon.SOON).until(() -> Files.exists(work.resolve("data.sock")));
+        await().until(() -> Files.exists(work.resolve("data.sock")));
         steps.accept(api);
       } finally {
         daemon.destroy();

@@ -1,7 +1,7 @@
 package io.skep.simulation;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;

@@ -1,5 +1,6 @@
 package io.skep.state;
 
+import static io.skep.testbed.Wait.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,11 +43,11 @@ final class LiveViewTest {
     CompletableFuture<SwarmView> second = live.reached(2).toCompletableFuture();
 
     live.feed(events(1, 2));
-    assertThat(second.get(5, SECONDS).index()).isEqualTo(2);
+    assertThat(await(second).index()).isEqualTo(2);
     assertThat(third).isNotDone();
 
     live.feed(events(3, 9));
-    assertThat(third.get(5, SECONDS).index()).isEqualTo(9);
+    assertThat(await(third).index()).isEqualTo(9);
   }
 
   @Test
@@ -106,7 +107,7 @@ final class LiveViewTest {
     assertThat(live.current().index()).isEqualTo(1);
 
     release.complete(null);
-    assertThat(slow.get(5, SECONDS).index()).isEqualTo(1);
+    assertThat(await(slow).index()).isEqualTo(1);
   }
 
   @Test
@@ -152,7 +153,7 @@ final class LiveViewTest {
           };
       long start = live.listen(listener).index();
       long wanted = Math.min(end, start + 7);
-      SwarmView seen = live.reached(wanted).toCompletableFuture().orTimeout(20, SECONDS).join();
+      SwarmView seen = await(live.reached(wanted));
       assertThat(seen.index()).isGreaterThanOrEqualTo(wanted);
       live.unlisten(listener);
       List<Long> indexes = List.copyOf(heard);

@@ -1,12 +1,11 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -132,11 +131,7 @@ public final class Browser implements AutoCloseable {
   }
 
   private static void soon(Runnable check) {
-    await()
-        .atMost(Duration.ofSeconds(Long.getLong("skep.browser.patience", 60)))
-        .pollInterval(Duration.ofMillis(100))
-        .ignoreExceptions()
-        .untilAsserted(check::run);
+    await().ignoreExceptions().untilAsserted(check::run);
   }
 
   @Override

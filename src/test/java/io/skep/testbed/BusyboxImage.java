@@ -3,14 +3,11 @@ package io.skep.testbed;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The root file system of the test images, created once per JVM by the launcher's script. */
 final class BusyboxImage {
-
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static @Nullable Path made;
 
@@ -22,7 +19,7 @@ final class BusyboxImage {
       File tar = File.createTempFile("skep-busybox-", ".tar");
       tar.deleteOnExit();
       List<String> script = List.of("sh", "deploy/launcher/busybox-image.sh");
-      Ran.of(LIMIT, new ProcessBuilder(script).redirectOutput(tar)).orThrow();
+      Ran.of(new ProcessBuilder(script).redirectOutput(tar)).orThrow();
       ready = tar.toPath();
       made = ready;
     }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Without a JDK 17 the tests that need it are skipped, with a message.
  */
 public final class CassandraHost {
-
-  private static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** Its name on a LAN, for {@link Lan#isolate} and similar methods. */
   public static final String NAME = "cassandra";
@@ -105,7 +102,7 @@ public final class CassandraHost {
     ip("addr", "add", CABLE + "1/24", "dev", "eth0");
     ip("link", "set", "eth0", "up");
     String far = "ip addr add " + CABLE + "2/24 dev " + NAME + " && ip link set " + NAME + " up";
-    Ran.of(LIMIT, host.inside(List.of("sh", "-c", far))).orThrow();
+    Ran.of(host.inside(List.of("sh", "-c", far))).orThrow();
     return CABLE + "1:9042";
   }
 
@@ -121,13 +118,13 @@ public final class CassandraHost {
    * deleted.
    */
   private void unlink() {
-    Ran.of(LIMIT, inside("ip", "link", "del", "eth0"));
+    Ran.of(inside("ip", "link", "del", "eth0"));
   }
 
   private void ip(String... arguments) {
     List<String> command = inside("ip");
     command.addAll(List.of(arguments));
-    Ran.of(LIMIT, command).orThrow();
+    Ran.of(command).orThrow();
   }
 
   private List<String> inside(String... command) {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
  */
 final class DaemonCommand {
 
-  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Path JAR = Path.of("target/skep.jar");
   private static final Path CLASSES = Path.of("target/classes");
 
@@ -42,7 +40,7 @@ final class DaemonCommand {
     launcher.environment().put("SKEP_ROLE", role);
     launcher.environment().put("SKEP_NO_BUILD", "1");
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    return Ran.of(LIMIT, launcher).orThrow().lines().toList();
+    return Ran.of(launcher).orThrow().lines().toList();
   }
 
   private static List<String> ofClasses() {

@@ -14,6 +14,10 @@ import java.util.List;
  */
 public record DockerCli(URI host, Duration limit) {
 
+  public DockerCli(URI host) {
+    this(host, Wait.TIMEOUT);
+  }
+
   /** Runs a command and returns its result. */
   public Ran run(String... arguments) {
     return Ran.of(limit, prepare(arguments));

@@ -1,17 +1,17 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * tests. A process outside of the namespaces then removes the directory and the control groups.
  */
 public final class EngineHost implements Machine, AutoCloseable {
-
-  private static final Duration START_LIMIT = Duration.ofSeconds(180);
-  private static final Duration COMMAND_LIMIT = Duration.ofSeconds(120);
 
   /**
    * The variable for a directory with another engine than the installed one, for tests that run
@@ -125,10 +122,7 @@ public final class EngineHost implements Machine, AutoCloseable {
 
   private void settle() throws IOException {
     Path ready = folder.resolve("init.pid");
-    Awaitility.await("the namespaces of " + name)
-        .atMost(START_LIMIT)
-        .pollInterval(Duration.ofMillis(20))
-        .until(() -> Files.exists(ready) || !keeper.isAlive());
+    await("the namespaces of " + name).until(() -> Files.exists(ready) || !keeper.isAlive());
     if (!Files.exists(ready)) {
       throw new IllegalStateException(Files.readString(folder.resolve("init.log")));
     }
@@ -146,7 +140,7 @@ public final class EngineHost implements Machine, AutoCloseable {
   /** Returns the {@code docker} command for the engine. */
   @Override
   public DockerCli docker() {
-    return new DockerCli(engineUri(), COMMAND_LIMIT);
+    return new DockerCli(engineUri());
   }
 
   /**
@@ -210,9 +204,7 @@ public final class EngineHost implements Machine, AutoCloseable {
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
               .start();
       engine = started;
-      Awaitility.await("the engine of " + name)
-          .atMost(START_LIMIT)
-          .pollInterval(Duration.ofMillis(100))
+      await("the engine of " + name)
           .until(() -> !started.isAlive() || docker().run("version").exit() == 0);
       if (!started.isAlive()) {
         throw new IllegalStateException("dockerd ended: " + Files.readString(log));
@@ -274,7 +266,7 @@ public final class EngineHost implements Machine, AutoCloseable {
 
   private static void awaitEnd(@Nullable Process entered) {
     try {
-      if (entered != null && !entered.waitFor(60, TimeUnit.SECONDS)) {
+      if (entered != null && !entered.waitFor(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         entered.destroyForcibly();
       }
     } catch (InterruptedException e) {
@@ -303,7 +295,7 @@ public final class EngineHost implements Machine, AutoCloseable {
         docker()
             .prepare("import", "-c", "CMD [\"sh\"]", "-", "alpine:latest")
             .redirectInput(image.toFile());
-    Ran.of(COMMAND_LIMIT, load).orThrow();
+    Ran.of(load).orThrow();
     docker().ok("tag", "alpine:latest", "busybox:latest");
   }
 

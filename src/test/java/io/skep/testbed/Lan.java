@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +21,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Addresses are {@code 10.202.0.N}. A host keeps its IP and MAC addresses over power failures.
  */
 public final class Lan implements AutoCloseable {
-
-  private static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** The address of clients outside of the swarm. */
   public static final String OUTSIDE = "10.202.0.254";
@@ -147,7 +144,7 @@ public final class Lan implements AutoCloseable {
     ip addr add 10.203.0.2/24 dev eth0
     ip route add 10.202.0.0/24 via 10.203.0.1
     """;
-    Ran.of(LIMIT, host.inside(List.of("sh", "-ec", moved))).orThrow();
+    Ran.of(host.inside(List.of("sh", "-ec", moved))).orThrow();
     return seen;
   }
 
@@ -163,7 +160,7 @@ public final class Lan implements AutoCloseable {
         "ip link set eth0 address %s && ip addr add %s/24 dev eth0 && ip link set eth0 up"
             .formatted(mac, address(host));
     // Without a default route, connections to a registry fail at once instead of after a timeout.
-    Ran.of(LIMIT, List.of("nsenter", "-t", "" + init, "-n", "sh", "-c", inside)).orThrow();
+    Ran.of(List.of("nsenter", "-t", "" + init, "-n", "sh", "-c", inside)).orThrow();
   }
 
   /** Disconnects a host that is being switched off. */
@@ -176,7 +173,7 @@ public final class Lan implements AutoCloseable {
   public void close() {
     try {
       namespace.getOutputStream().close();
-      if (!namespace.waitFor(10, TimeUnit.SECONDS)) {
+      if (!namespace.waitFor(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         namespace.destroyForcibly();
       }
     } catch (IOException e) {
@@ -226,7 +223,7 @@ public final class Lan implements AutoCloseable {
     }
 
     Ran attempt() {
-      return Ran.of(LIMIT, command);
+      return Ran.of(command);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.testbed;
 
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -35,7 +34,6 @@ import picocli.CommandLine;
 
 /** The whole daemon in this JVM, with containers in memory, and the {@code skep} command for it. */
 public final class LocalDaemon implements AutoCloseable {
-  public static final Duration SOON = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Reused for {@code skep api}, which keeps no state. Building one costs more than a request. */
@@ -126,7 +124,6 @@ public final class LocalDaemon implements AutoCloseable {
       return;
     }
     await("the join")
-        .atMost(Duration.ofMinutes(3))
         .until(
             () -> get("/info").path("Swarm"),
             swarm ->
@@ -151,7 +148,7 @@ public final class LocalDaemon implements AutoCloseable {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int exit = command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(arguments);
-    return new Ran(List.of(arguments), exit, out.toString(), err.toString());
+    return Diagnostics.answer(new Ran(List.of(arguments), exit, out.toString(), err.toString()));
   }
 
   public JsonNode get(String path) {
@@ -173,8 +170,6 @@ public final class LocalDaemon implements AutoCloseable {
   /** Waits until exactly this many tasks run and are meant to, and returns them. */
   public List<JsonNode> awaitRunning(int count) {
     return await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(250))
         .until(
             () ->
                 get("/tasks")

@@ -1,12 +1,11 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class PrivateRegistry implements AutoCloseable {
   public static final String ADDRESS = "127.0.0.1:5000";
   public static final String USER = "ci";
-
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final EngineHost host;
   private final Path folder;
@@ -43,7 +40,7 @@ public final class PrivateRegistry implements AutoCloseable {
   public void changePassword(String next) throws IOException {
     password = next;
     String bcrypt = "print crypt($ARGV[0], '$2b$04$' . 'a' x 22)";
-    String hash = Ran.of(LIMIT, List.of("perl", "-e", bcrypt, next)).orThrow();
+    String hash = Ran.of(List.of("perl", "-e", bcrypt, next)).orThrow();
     close();
     Files.writeString(folder.resolve("htpasswd"), USER + ":" + hash + "\n");
     process =
@@ -52,7 +49,7 @@ public final class PrivateRegistry implements AutoCloseable {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
             .start();
     List<String> ping = List.of("curl", "-s", "--noproxy", "*", ADDRESS + "/v2/");
-    await().atMost(LIMIT).until(() -> Ran.of(LIMIT, host.inside(ping)).exit() == 0);
+    await().until(() -> Ran.of(host.inside(ping)).exit() == 0);
   }
 
   /** Returns a directory for {@code DOCKER_CONFIG} that has a login with this password. */
@@ -74,7 +71,7 @@ public final class PrivateRegistry implements AutoCloseable {
     engine.ok("rm", container);
     ProcessBuilder push = engine.prepare("push", image);
     push.environment().put("DOCKER_CONFIG", loggedIn(password).toString());
-    Ran.of(LIMIT, push).orThrow();
+    Ran.of(push).orThrow();
     engine.ok("rmi", image);
     return image;
   }

@@ -18,6 +18,16 @@ public record Ran(List<String> command, int exit, String out, String err) {
   /** The exit code of a program that was killed after its timeout. */
   public static final int TIMED_OUT = 124;
 
+  /** Runs a program and waits for it. */
+  public static Ran of(List<String> command) {
+    return of(Wait.TIMEOUT, command);
+  }
+
+  /** Runs a prepared program and waits for it. */
+  public static Ran of(ProcessBuilder prepared) {
+    return of(Wait.TIMEOUT, prepared);
+  }
+
   /** Runs a program and waits for it, at most {@code limit}. */
   public static Ran of(Duration limit, List<String> command) {
     return of(limit, new ProcessBuilder(command));
@@ -35,11 +45,9 @@ public record Ran(List<String> command, int exit, String out, String err) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly().waitFor();
       }
-      return new Ran(
-          List.copyOf(prepared.command()),
-          ended ? process.exitValue() : TIMED_OUT,
-          out.join(),
-          err.join());
+      int exit = ended ? process.exitValue() : TIMED_OUT;
+      return Diagnostics.answer(
+          new Ran(List.copyOf(prepared.command()), exit, out.join(), err.join()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -74,7 +73,6 @@ public final class ServedImages implements AutoCloseable {
     Path file = Files.write(Files.createTempFile(folder, "fill", ""), new byte[megabytes << 20]);
     Path tar = folder.resolve("layer.tar");
     Ran.of(
-            Duration.ofMinutes(1),
             List.of(
                 "tar",
                 "cf",

@@ -1,7 +1,7 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ public final class ShellSession implements AutoCloseable {
 
   /** Runs a script without input. */
   public static Ran run(SkepDaemon daemon, Path folder, String script) {
-    return Ran.of(LocalDaemon.SOON, prepare(daemon, folder, script));
+    return Ran.of(prepare(daemon, folder, script));
   }
 
   private static ProcessBuilder prepare(SkepDaemon daemon, Path folder, String script) {
@@ -46,9 +46,7 @@ public final class ShellSession implements AutoCloseable {
 
   /** Waits until the script has written this. */
   public void see(String text) {
-    await()
-        .atMost(LocalDaemon.SOON)
-        .untilAsserted(() -> assertThat(screen).content().contains(text));
+    await().untilAsserted(() -> assertThat(screen).content().contains(text));
   }
 
   /** Sends SIGTERM, and leaves the input open. */
@@ -58,7 +56,7 @@ public final class ShellSession implements AutoCloseable {
 
   /** Waits for the exit code. */
   public int exit() {
-    await().atMost(LocalDaemon.SOON).until(() -> !process.isAlive());
+    await().until(() -> !process.isAlive());
     return process.exitValue();
   }
 

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkepDaemon implements AutoCloseable {
 
-  private static final Duration READY_LIMIT = Duration.ofSeconds(180);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
-  private static final Duration COMMAND_LIMIT = Duration.ofSeconds(120);
 
   private final EngineHost host;
   private final Path folder;
@@ -121,7 +119,7 @@ public final class SkepDaemon implements AutoCloseable {
   /** Runs another daemon with the same data, and waits until it ends by itself. */
   public Ended startAnother() {
     ProcessBuilder prepared = prepare(URI.create("unix://" + folder + "/other.sock"));
-    Ran ran = Ran.of(READY_LIMIT, prepared);
+    Ran ran = Ran.of(prepared);
     return new Ended(ran.exit(), ran.out() + ran.err());
   }
 
@@ -161,12 +159,12 @@ public final class SkepDaemon implements AutoCloseable {
 
   /** Returns the stock {@code docker} command for the daemon. */
   public DockerCli docker() {
-    return new DockerCli(uri(), COMMAND_LIMIT);
+    return new DockerCli(uri());
   }
 
   /** Runs the {@code skep} command for the daemon. */
   public Ran skep(String... arguments) {
-    return skep(COMMAND_LIMIT, arguments);
+    return skep(Wait.TIMEOUT, arguments);
   }
 
   /** The same for a command that may take this long. */
@@ -202,12 +200,12 @@ public final class SkepDaemon implements AutoCloseable {
   public void restart() {
     CompletableFuture<Boolean> ready = launch();
     try {
-      if (!ready.get(READY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!ready.get(Wait.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IllegalStateException("the daemon ended before it was ready:\n" + tail());
       }
     } catch (TimeoutException e) {
       kill9();
-      throw new IllegalStateException("not ready after " + READY_LIMIT + ":\n" + tail(), e);
+      throw new IllegalStateException("not ready after " + Wait.TIMEOUT + ":\n" + tail(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
@@ -321,6 +319,7 @@ public final class SkepDaemon implements AutoCloseable {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         copy.write(line + "\n");
         copy.flush();
+        Diagnostics.addLine(host.name(), line);
         if (line.startsWith("skep: ready")) {
           ready.complete(true);
         }

@@ -1,15 +1,15 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -17,7 +17,6 @@ import org.awaitility.core.ConditionTimeoutException;
  * Like an {@link EngineHost}, it ends with this JVM at the latest.
  */
 public final class SystemdHost implements Machine, AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private final String name;
   private final Path folder;
@@ -58,12 +57,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
               .redirectErrorStream(true)
               .start();
       try {
-        long init =
-            Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> systemd(keeper), Optional::isPresent)
-                .orElseThrow()
-                .pid();
+        long init = await().until(() -> systemd(keeper), Optional::isPresent).orElseThrow().pid();
         SystemdHost host = new SystemdHost(name, folder, keeper, init);
         lan.plug(name, init);
         host.awaitEngine();
@@ -79,18 +73,11 @@ public final class SystemdHost implements Machine, AutoCloseable {
   /** Shuts the system down, boots it again, and waits until it has started its services. */
   public void reboot(Lan lan) throws IOException {
     run("systemctl poweroff");
-    Awaitility.await("the shutdown")
-        .atMost(LIMIT)
-        .until(() -> keeper.children().findAny().isEmpty());
+    await("the shutdown").until(() -> keeper.children().findAny().isEmpty());
     lan.unplug(name);
     keeper.getOutputStream().write('\n');
     keeper.getOutputStream().flush();
-    init =
-        Awaitility.await()
-            .atMost(LIMIT)
-            .until(() -> systemd(keeper), Optional::isPresent)
-            .orElseThrow()
-            .pid();
+    init = await().until(() -> systemd(keeper), Optional::isPresent).orElseThrow().pid();
     lan.plug(name, init);
     awaitEngine();
   }
@@ -104,10 +91,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
   }
 
   private void awaitEngine() {
-    Awaitility.await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> run("docker version").exit() == 0);
+    await().until(() -> run("docker version").exit() == 0);
     // With control groups of version 1, systemd-nspawn gives no engine the right to make its own.
     run("findmnt -nlt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw").orThrow();
   }
@@ -124,7 +108,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
 
   @Override
   public DockerCli docker() {
-    return new DockerCli(URI.create("unix://" + root().resolve("run/docker.sock")), LIMIT);
+    return new DockerCli(URI.create("unix://" + root().resolve("run/docker.sock")));
   }
 
   @Override
@@ -139,7 +123,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
 
   /** Runs a shell script on the host, as root. */
   public Ran run(String script) {
-    return Ran.of(LIMIT, inside(List.of("sh", "-ec", script)));
+    return Ran.of(inside(List.of("sh", "-ec", script)));
   }
 
   @Override
@@ -154,7 +138,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
   public void close() {
     try {
       keeper.getOutputStream().close();
-      Awaitility.await("the end of a host").atMost(LIMIT).until(() -> !keeper.isAlive());
+      await("the end of a host").until(() -> !keeper.isAlive());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.skep.testbed;
 
+import static io.skep.testbed.Wait.await;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -81,10 +81,7 @@ public final class VirtualHost implements AutoCloseable {
 
   private void awaitBootAfter(String before) {
     try {
-      Awaitility.await()
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofSeconds(2))
-          .until(this::bootId, id -> !id.isEmpty() && !id.equals(before));
+      await().until(this::bootId, id -> !id.isEmpty() && !id.equals(before));
     } catch (ConditionTimeoutException e) {
       String logs = Ran.of(LIMIT, List.of("sh", "-c", "tail -n 30 " + folder + "/*.log")).out();
       throw new IllegalStateException(name + " did not boot:\n" + logs, e);
@@ -131,7 +128,7 @@ public final class VirtualHost implements AutoCloseable {
   public void close() {
     try {
       keeper.getOutputStream().close();
-      Awaitility.await("the end of a host").atMost(LIMIT).until(() -> !keeper.isAlive());
+      await("the end of a host").until(() -> !keeper.isAlive());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -6,7 +6,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The scripts in {@code .ci}, in a copy whose launcher only pretends to run tests. */
 @Tag("integration")
 final class ScriptsTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final String LAUNCHER =
       """
@@ -41,7 +39,7 @@ final class ScriptsTest {
 
   @BeforeEach
   void copyScripts() throws IOException {
-    Ran.of(LIMIT, List.of("cp", "-R", ".ci", home.toString())).orThrow();
+    Ran.of(List.of("cp", "-R", ".ci", home.toString())).orThrow();
     Files.writeString(home.resolve("skep"), LAUNCHER);
     Files.writeString(home.resolve(".ci/step"), "#!/bin/sh\n[ $1 = works ]\n");
     shell("chmod +x skep; mkdir -p target/surefire-reports").orThrow();
@@ -153,7 +151,7 @@ final class ScriptsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "3", "0/5", "6/5", "1/0", "1/100", "a/b", "1/2/3", "-Dquick"})
   void aMalformedPartIsRefusedBeforeTheBuild(String part) {
-    Ran ran = Ran.of(LIMIT, List.of("./skep", "test", "all", "--part", part));
+    Ran ran = Ran.of(List.of("./skep", "test", "all", "--part", part));
 
     assertThat(ran.exit()).isEqualTo(1);
     assertThat(ran.err()).contains("--part: '" + part + "' (expected: K/N with 1 <= K <= N <= 99");
@@ -168,6 +166,6 @@ final class ScriptsTest {
   private Ran shell(String script) {
     ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(home.toFile());
     shell.environment().keySet().removeIf(name -> name.startsWith("SKEP_EXHAUSTIVE_"));
-    return Ran.of(LIMIT, shell);
+    return Ran.of(shell);
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.transport;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +22,6 @@ import javax.net.ssl.X509TrustManager;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,7 @@ final class CertificateRenewerTest {
     pass(Duration.ofMinutes(31));
     for (int failure = 1; failure <= 3; failure++) {
       int soFar = failure;
-      Awaitility.await().untilAsserted(() -> assertThat(asked.get()).isGreaterThanOrEqualTo(soFar));
+      await().untilAsserted(() -> assertThat(asked.get()).isGreaterThanOrEqualTo(soFar));
       passUntilAsked(failure + 1);
     }
     awaitRevision(credentials, 1);
@@ -145,7 +145,7 @@ final class CertificateRenewerTest {
     joinService.removed.add(new NodeId("w2"));
     pass(Duration.ofSeconds(6));
 
-    Awaitility.await()
+    await()
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> trust.checkClientTrusted(other, "UNKNOWN"))
@@ -183,7 +183,7 @@ final class CertificateRenewerTest {
   }
 
   private void passUntilAsked(int times) {
-    Awaitility.await()
+    await()
         .until(
             () -> {
               if (asked.get() < times) {
@@ -194,7 +194,7 @@ final class CertificateRenewerTest {
   }
 
   private static void awaitRevision(Credentials credentials, long revision) {
-    Awaitility.await().untilAsserted(() -> assertThat(credentials.revision()).isEqualTo(revision));
+    await().untilAsserted(() -> assertThat(credentials.revision()).isEqualTo(revision));
   }
 
   private TestJoinService desk() {

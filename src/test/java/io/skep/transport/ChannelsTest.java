@@ -1,6 +1,6 @@
 package io.skep.transport;
 
-import static io.skep.transport.ControlPort.await;
+import static io.skep.testbed.Wait.await;
 import static io.skep.transport.ControlPort.whoAmI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import io.skep.model.NodeId;
 import io.skep.protocol.Frame;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
+import io.skep.testbed.Wait;
 import io.skep.testdata.TestPki;
 import java.io.EOFException;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -117,7 +117,7 @@ final class ChannelsTest {
   }
 
   private static Object next(BlockingQueue<Object> got) throws InterruptedException {
-    return got.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    return got.poll(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private void exchangeFrames(ControlClient client, InetSocketAddress manager)
@@ -197,7 +197,7 @@ final class ChannelsTest {
         texts.stream()
             .map(text -> client.post(port.address(), "/echo", text, String.class))
             .toList();
-    assertThat(answers.stream().map(ControlPort::await)).isEqualTo(texts);
+    assertThat(answers.stream().map(Wait::await)).isEqualTo(texts);
     assertThat(port.server().connections(new NodeId("w1"))).isBetween(1, Timeouts.CONNECTIONS);
   }
 
@@ -213,7 +213,7 @@ final class ChannelsTest {
   void aRequestWhoseChannelBreaksIsNeitherRepeatedNorSaidToBeUnsent() {
     ControlClient client = port.client(pki.worker("w1"));
     var answer = client.get(port.address(), "/stuck", String.class);
-    Awaitility.await().atMost(LIMIT).until(() -> stuck.get() == 1);
+    Wait.await().until(() -> stuck.get() == 1);
     port.server().disconnect(new NodeId("w1"));
     assertThatThrownBy(() -> await(answer))
         .cause()

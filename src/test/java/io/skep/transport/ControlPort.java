@@ -1,5 +1,7 @@
 package io.skep.transport;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.access.Access;
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
@@ -7,8 +9,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
@@ -88,10 +88,6 @@ final class ControlPort implements AutoCloseable {
 
   ControlClient client(Credentials credentials) {
     return ControlClient.of(system, credentials, peer -> true, SETTINGS);
-  }
-
-  static <T> T await(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   @Override

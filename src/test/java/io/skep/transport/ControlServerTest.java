@@ -1,6 +1,6 @@
 package io.skep.transport;
 
-import static io.skep.transport.ControlPort.await;
+import static io.skep.testbed.Wait.await;
 import static io.skep.transport.ControlPort.whoAmI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,7 @@ import io.skep.ca.Identity;
 import io.skep.ca.JoinTrust;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.testbed.Wait;
 import io.skep.testdata.TestPki;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,7 +155,7 @@ final class ControlServerTest {
       port.server().disconnect(new NodeId("w1"));
 
       assertThat(await(session.second())).isEqualTo(Done.getInstance());
-      Awaitility.await()
+      Wait.await()
           .untilAsserted(() -> assertThat(port.server().connections(new NodeId("w1"))).isZero());
       assertThatThrownBy(() -> await(client.get(port.address(), "/member", String.class)))
           .isNotNull();

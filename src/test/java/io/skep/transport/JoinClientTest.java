@@ -1,6 +1,6 @@
 package io.skep.transport;
 
-import static io.skep.transport.ControlPort.await;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.testbed.Wait;
 import io.skep.testdata.TestPki;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,7 +137,7 @@ final class JoinClientTest {
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
       JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
 
-      String obstacle = Awaitility.await().until(attempt::obstacle, Optional::isPresent).get();
+      String obstacle = Wait.await().until(attempt::obstacle, Optional::isPresent).get();
       attempt.cancel();
       assertThat(obstacle).matches(".+ port \\d+ failed: .*leader.*");
     }

@@ -1,6 +1,6 @@
 package io.skep.transport;
 
-import static io.skep.transport.ControlPort.await;
+import static io.skep.testbed.Wait.await;
 import static io.skep.transport.ControlPort.whoAmI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,7 @@
 package io.skep.agent.copy;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,8 +66,6 @@ final class Copy implements AutoCloseable {
     Path probe = Files.writeString(folder.resolve("tick"), "x");
     var before = Files.getLastModifiedTime(probe);
     await()
-        .pollInSameThread()
-        .pollInterval(Duration.ofMillis(2))
         .until(
             () -> Files.getLastModifiedTime(Files.writeString(probe, "x")).compareTo(before) > 0);
   }

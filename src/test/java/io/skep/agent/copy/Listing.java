@@ -2,7 +2,6 @@ package io.skep.agent.copy;
 
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /** Describes a tree with the system's own programs, which share no code with the copier. */
@@ -27,6 +26,6 @@ public final class Listing {
   /** Runs a script in a directory, and returns its output. */
   public static String run(Path directory, String script) {
     ProcessBuilder shell = new ProcessBuilder(List.of("bash", "-ec", script));
-    return Ran.of(Duration.ofMinutes(2), shell.directory(directory.toFile())).orThrow();
+    return Ran.of(shell.directory(directory.toFile())).orThrow();
   }
 }

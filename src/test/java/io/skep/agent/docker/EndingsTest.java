@@ -2,8 +2,8 @@ package io.skep.agent.docker;
 
 import static io.skep.model.spec.TaskState.FAILED;
 import static io.skep.model.spec.TaskState.RUNNING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.Tasks;
 import io.skep.agent.TestDispatcher;
@@ -144,7 +144,7 @@ final class EndingsTest {
       desk.open(many, terminal, broken, sick, mute);
       List.of(many, terminal, broken, sick, mute).forEach(task -> desk.until(task, FAILED));
       desk.drop(many.id());
-      await().atMost(Duration.ofSeconds(60)).until(() -> engine.inspect(many.name()).isEmpty());
+      await().until(() -> engine.inspect(many.name()).isEmpty());
 
       assertThat(desk.output(many).lines())
           .extracting(Line::text)

@@ -2,8 +2,8 @@ package io.skep.agent.docker;
 
 import static io.skep.model.spec.TaskState.FAILED;
 import static io.skep.model.spec.TaskState.RUNNING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.AgentSettings;
 import io.skep.agent.Tasks;
@@ -84,9 +84,7 @@ final class EngineFaultsTest {
     try (DockerEngine engine = new DockerEngine(host.engineUri());
         TestDispatcher testDispatcher = desk(engine)) {
       testDispatcher.open(many);
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> host.docker().lines("ps", "-aq").size() > 3);
+      await().until(() -> host.docker().lines("ps", "-aq").size() > 3);
       host.killEngine();
       host.startEngine();
       try {

@@ -1,8 +1,8 @@
 package io.skep.agent.docker;
 
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.EnginePlugin;
 import io.skep.protocol.secret.SecretAnswer;
@@ -219,7 +219,7 @@ final class SecretPluginsTest {
     SecretPlugins plugins = plugins(Duration.ofHours(1));
     List<CompletableFuture<SecretAnswer>> stuck =
         Stream.generate(() -> plugins.ask("vault", request("hangs"))).limit(40).toList();
-    await().atMost(Duration.ofMinutes(1)).until(() -> hanging.get() >= SecretPlugins.CALLS_AT_ONCE);
+    await().until(() -> hanging.get() >= SecretPlugins.CALLS_AT_ONCE);
 
     assertThat(plugins.ask("vault", request("pw")).join()).isEqualTo(HUSH);
     assertThat(hanging).hasValue(SecretPlugins.CALLS_AT_ONCE);

@@ -2,6 +2,7 @@ package io.skep.agent.docker;
 
 import static io.skep.model.spec.TaskState.COMPLETE;
 import static io.skep.model.spec.TaskState.RUNNING;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.Tasks;
@@ -15,6 +16,7 @@ import io.skep.protocol.LogOptions;
 import io.skep.protocol.TaskLogs;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -62,7 +64,7 @@ final class TaskLogsTest {
     }
 
     List<String> texts() throws Exception {
-      assertThat(end.get(30, TimeUnit.SECONDS)).isNull();
+      assertThat(await(end)).isNull();
       return lines.stream().map(Collector::text).toList();
     }
 
@@ -152,10 +154,12 @@ final class TaskLogsTest {
     testDispatcher.until(task, RUNNING);
     Collector collector = new Collector(100_000);
     AutoCloseable open = logs.open(task.id(), FOLLOW, collector);
-    assertThat(Collector.text(collector.lines.poll(20, TimeUnit.SECONDS))).isEqualTo("STDOUT 1\n");
-    assertThat(Collector.text(collector.lines.poll(20, TimeUnit.SECONDS))).isEqualTo("STDOUT 2\n");
+    assertThat(Collector.text(collector.lines.poll(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)))
+        .isEqualTo("STDOUT 1\n");
+    assertThat(Collector.text(collector.lines.poll(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)))
+        .isEqualTo("STDOUT 2\n");
     open.close();
-    collector.end.get(20, TimeUnit.SECONDS);
+    await(collector.end);
   }
 
   @Test
@@ -176,7 +180,7 @@ final class TaskLogsTest {
   void aContainerThatIsGoneEndsItsLogsWithoutAnError() throws Exception {
     Collector collector = new Collector(1);
     logs.open(new TaskId("nothere"), ALL, collector);
-    assertThat(collector.end.get(20, TimeUnit.SECONDS)).isNull();
+    assertThat(await(collector.end)).isNull();
     assertThat(collector.lines).isEmpty();
   }
 
@@ -187,9 +191,9 @@ final class TaskLogsTest {
     Collector collector = new Collector(10);
     logs.open(task.id(), ALL, collector);
     for (int i = 1; i <= 60_000; i++) {
-      LogLine line = collector.lines.poll(20, TimeUnit.SECONDS);
+      LogLine line = collector.lines.poll(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(new String(line.data(), StandardCharsets.UTF_8)).isEqualTo(i + "\n");
     }
-    assertThat(collector.end.get(20, TimeUnit.SECONDS)).isNull();
+    assertThat(await(collector.end)).isNull();
   }
 }

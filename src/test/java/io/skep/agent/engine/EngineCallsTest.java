@@ -1,9 +1,11 @@
 package io.skep.agent.engine;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.TestDispatcher;
+import io.skep.testbed.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +40,7 @@ final class EngineCallsTest {
   @Test
   void aCallThatDoesNotAnswerFailsAtItsDeadline() {
     CompletableFuture<String> call = calls.run(Duration.ofMillis(50), EngineCallsTest::hang);
-    assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> await(call))
         .hasRootCauseInstanceOf(InterruptedException.class)
         .cause()
         .hasMessage("no answer from the engine in PT0.05S");
@@ -60,7 +62,7 @@ final class EngineCallsTest {
               }));
     }
     for (CompletableFuture<Integer> each : all) {
-      each.get(10, TimeUnit.SECONDS);
+      await(each);
     }
     assertThat(most.get()).isLessThanOrEqualTo(TestDispatcher.QUICK.calls());
   }
@@ -80,16 +82,16 @@ final class EngineCallsTest {
                 throw e;
               }
             });
-    assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(begun.await(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     call.cancel(false);
-    assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(interrupted.await(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
   void closingEndsWhatRunsAndRefusesMore() {
     CompletableFuture<String> call = calls.free(EngineCallsTest::hang);
     calls.close();
-    assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).isNotNull();
+    assertThatThrownBy(() -> await(call)).isNotNull();
     assertThat(calls.free(() -> "more").isCancelled()).isTrue();
   }
 }

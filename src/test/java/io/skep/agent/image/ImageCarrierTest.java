@@ -23,7 +23,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ImageCarrierTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int LARGE = 3_000_000;
 
   /** Has links, a deleted file, an empty one and a long name. */
@@ -202,7 +200,7 @@ final class ImageCarrierTest {
         tar -cf image.tar layer.tar config.json manifest.json
         """
             .formatted(folder, name);
-    Ran.of(LIMIT, List.of("sh", "-ec", script)).orThrow();
+    Ran.of(List.of("sh", "-ec", script)).orThrow();
     from.host().docker().ok("load", "-i", folder + "/image.tar");
     PinnedImage image = from.pin(name);
     assertThat(transfer(from, to, image, image))

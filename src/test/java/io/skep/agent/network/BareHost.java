@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.HostParameters;
@@ -7,11 +8,9 @@ import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
 
 /** A network namespace in place of a host or a container. */
 final class BareHost implements AutoCloseable {
@@ -21,10 +20,7 @@ final class BareHost implements AutoCloseable {
   BareHost() throws Exception {
     Path own = Files.readSymbolicLink(Path.of("/proc/self/ns/net"));
     process = new ProcessBuilder("unshare", "--net", "cat").start();
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> !Files.readSymbolicLink(file()).equals(own));
+    await().until(() -> !Files.readSymbolicLink(file()).equals(own));
     record = call(HostParameters::record);
     Files.deleteIfExists(record); // An earlier namespace may have had the same number.
     run(
@@ -64,7 +60,7 @@ final class BareHost implements AutoCloseable {
   int halfClosedFor() throws Exception {
     String entry =
         "conntrack -L -p tcp --state CLOSE_WAIT -f ipv4 2>/dev/null; conntrack -L -p tcp --state CLOSE_WAIT -f ipv6 2>/dev/null";
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !run(entry).isEmpty());
+    await().until(() -> !run(entry).isEmpty());
     return Integer.parseInt(run(entry).split(" +")[2]);
   }
 

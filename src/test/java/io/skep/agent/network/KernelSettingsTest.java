@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.NetworkedContainer;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +59,7 @@ final class KernelSettingsTest {
     Path own = Files.readSymbolicLink(Path.of("/proc/self/ns/net"));
     Process process = new ProcessBuilder("unshare", "--net", "sleep", "1000").start();
     Path its = Path.of("/proc/" + process.pid() + "/ns/net");
-    Awaitility.await().until(() -> !Files.readSymbolicLink(its).equals(own));
+    await().until(() -> !Files.readSymbolicLink(its).equals(own));
     return process;
   }
 

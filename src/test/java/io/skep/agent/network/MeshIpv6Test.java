@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
@@ -14,11 +15,9 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,9 +63,7 @@ final class MeshIpv6Test {
   /** Sends advertisements until the node has a default route over a device. */
   private void advertiseUntilRouted(String device) throws Exception {
     int lan = Integer.parseInt(router.run("ip -o link show lan | cut -d: -f1"));
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> router.call(() -> advertise(lan)) && routes().contains("dev " + device));
+    await().until(() -> router.call(() -> advertise(lan)) && routes().contains("dev " + device));
   }
 
   private String routes() throws Exception {
@@ -155,8 +152,7 @@ final class MeshIpv6Test {
     router.run("ip route add 2001:db8:1::/64 via 2001:db8::1");
     try (DatagramSocket socket = router.call(DatagramSocket::new)) {
       InetAddress behind = InetAddress.ofLiteral("2001:db8:1::2");
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+      await()
           .until(
               () -> {
                 socket.send(new DatagramPacket(new byte[1], 1, behind, 9));

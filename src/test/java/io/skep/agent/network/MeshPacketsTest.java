@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import static io.skep.agent.network.MeshSwarm.port;
 import static io.skep.agent.network.MeshSwarm.range;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,12 +24,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -376,8 +375,7 @@ final class MeshPacketsTest {
         DatagramSocket caller = client.call(DatagramSocket::new)) {
       server.setSoTimeout(200);
       caller.setSoTimeout(200);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+      await()
           .ignoreExceptions()
           .until(
               () -> {

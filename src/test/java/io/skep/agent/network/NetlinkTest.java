@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ final class NetlinkTest {
   void aRequestIsOpenUntilItIsAnswered(String address) throws Exception {
     var at = new InetSocketAddress(InetAddress.ofLiteral(address), 40_080);
     var family = address.contains(":") ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
-    var soon = Awaitility.await().atMost(Duration.ofMinutes(1));
+    var soon = await();
     try (var server = host.call(() -> ServerSocketChannel.open(family).bind(at));
         var client = host.call(() -> SocketChannel.open(at));
         var served = server.accept()) {

@@ -1,11 +1,10 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.HostIpv6;
 import io.skep.testbed.EngineTest;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** A host after a reboot, at which the engine has turned forwarding on before the daemon ran. */
@@ -28,8 +27,7 @@ final class RouterSolicitationsTest {
           nft 'table ip6 t { chain c { type filter hook input priority 0;
             icmpv6 type nd-router-solicit ip6 hoplimit 255 counter; }; }'
           """);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+      await()
           .until(
               () ->
                   host.run("ip -6 route show table local").contains("ff00::/8 dev eth0")
@@ -43,9 +41,7 @@ final class RouterSolicitationsTest {
 
       assertThat(host.run("cat /proc/sys/net/ipv6/conf/eth0/accept_ra")).isEqualTo("2");
       assertThat(host.call(HostIpv6::wasNoRouter)).isTrue();
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> !router.run("nft list ruleset").contains("packets 0 "));
+      await().until(() -> !router.run("nft list ruleset").contains("packets 0 "));
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Needs root, as do all tests of {@link EngineTest}. */
@@ -17,7 +17,7 @@ final class RuleChangesTest {
     try {
       Shell shell = new Shell();
       String inside = "nsenter --net=/proc/" + other.pid() + "/ns/net ";
-      Awaitility.await().until(() -> shell.run(inside + "ip -o link").text().lines().count() == 1);
+      await().until(() -> shell.run(inside + "ip -o link").text().lines().count() == 1);
       long before = count(other);
       assertThat(count(other)).isEqualTo(before);
       assertThat(shell.run(inside + "nft add table inet t").errors()).isEmpty();

@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ final class ShellTest {
         .hasMessage("the kernel's network tools did not end within 3 s");
 
     Path command = Path.of("/proc", Files.readString(pid).strip(), "exe");
-    await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(command));
+    await().until(() -> !Files.exists(command));
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Kind;
@@ -10,6 +10,7 @@ import io.skep.api.http.RequestTarget;
 import io.skep.ca.PemContext;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,9 +141,7 @@ final class AccessControlTest {
   @Test
   void aTeamSeesAndChangesOnlyItsOwn() {
     assertThat(send("team", "POST", "/services/create", spec("mine", ""))).startsWith("201");
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> send("team", "GET", "/tasks", "").contains("ServiceID"));
+    await().until(() -> send("team", "GET", "/tasks", "").contains("ServiceID"));
     String other = root.get("/services/other").path("ID").asText();
     String mine = root.get("/services/mine").path("ID").asText();
     for (String path : List.of("/services", "/tasks", "/skep/v1/overview")) {
@@ -172,7 +171,6 @@ final class AccessControlTest {
     assertThat(send("team", "DELETE", "/services/other", "")).startsWith("403");
     assertThat(send("team", "DELETE", "/services/mine", "")).startsWith("200");
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(root.skep("log", "--principal", "team").out())
@@ -401,7 +399,7 @@ final class AccessControlTest {
 
   private static HttpRequest.Builder request(String method, String path, String body) {
     return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + PORT + path))
-        .timeout(LocalDaemon.SOON)
+        .timeout(Wait.TIMEOUT)
         .header("Content-Type", "application/json")
         .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
   }

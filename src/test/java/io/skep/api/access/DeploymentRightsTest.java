@@ -1,10 +1,9 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.api.access.TeamSwarm.Answer;
-import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +53,6 @@ final class DeploymentRightsTest {
     String id = answer.ok().json().path("id").asText();
     assertThat(
             await()
-                .atMost(LocalDaemon.SOON)
                 .until(
                     () -> swarm.get("alice", ALL + "/" + id).ok().json(), it -> it.has("endedAt"))
                 .path("state")

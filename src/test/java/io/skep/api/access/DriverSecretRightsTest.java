@@ -1,10 +1,9 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.api.access.TeamSwarm.Answer;
-import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,9 +51,7 @@ final class DriverSecretRightsTest {
           .contains("plugin \\\"none\\\" not found");
 
       String id = swarm.send("adam", "POST", DEPLOY, stack("own")).ok().json().path("id").asText();
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> swarm.root().get("/skep/v1/deployments/" + id).has("endedAt"));
+      await().until(() -> swarm.root().get("/skep/v1/deployments/" + id).has("endedAt"));
       assertThat(swarm.get("alice", "/skep/v1/resources").json().at("/secrets/0/driver").asText())
           .isEqualTo("none");
 

@@ -1,9 +1,8 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -45,9 +44,7 @@ final class PromotionTest {
   private static void release(TeamSwarm swarm, int number) {
     approve(swarm, swarm.update("alice", "/services/web", spec(number)));
     swarm.update("alice", "/services/web", spec(number)).ok();
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> swarm.get("alice", "/services/web").body().contains("skep promote"));
+    await().until(() -> swarm.get("alice", "/services/web").body().contains("skep promote"));
   }
 
   private static void approve(TeamSwarm swarm, TeamSwarm.Answer held) {

@@ -1,7 +1,7 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,7 +24,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,8 +117,6 @@ final class RecordedRoutesTest {
   private static void awaitLog(List<String> parts, String... filter) {
     String[] command = Stream.concat(Stream.of("log"), Stream.of(filter)).toArray(String[]::new);
     await()
-        .atMost(LocalDaemon.SOON)
-        .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {
               String log = manager.skep(command).orThrow();
@@ -265,7 +262,6 @@ final class RecordedRoutesTest {
 
     manager.engine().crash(name, 137);
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(manager.skep("why", "web").orThrow())
@@ -277,7 +273,6 @@ final class RecordedRoutesTest {
     try (LocalDaemon guest = new LocalDaemon(folder.resolve("g"))) {
       guest.join(manager, address, "Worker");
       await()
-          .atMost(LocalDaemon.SOON)
           .until(
               () -> manager.skep("log", "--json").out().split("POST /swarm/join", -1).length > 2);
       guest.skep("api", "POST", "/swarm/leave").orThrow();
@@ -299,7 +294,7 @@ final class RecordedRoutesTest {
     manager.skep("access", "revoke", token.path("id").asText()).orThrow();
     String certificate = Files.readString(own.resolve("cert.pem"));
     Instant end = Pem.certificates(certificate).getFirst().getNotAfter().toInstant().plusSeconds(1);
-    await().atMost(LocalDaemon.SOON).until(() -> Instant.now().isAfter(end));
+    await().until(() -> Instant.now().isAfter(end));
     try (HttpClient stranger =
         HttpClient.newBuilder().sslContext(PemContext.of(ca, "", "")).build()) {
       URI self = URI.create("https://127.0.0.1:" + PORT + "/skep/v1/access/self");

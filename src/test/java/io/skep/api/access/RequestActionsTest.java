@@ -1,7 +1,7 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Action;
@@ -137,9 +137,7 @@ final class RequestActionsTest {
     container = TaskContainer.of(root.swarm().view().current(), task).orElseThrow();
     VALUES.put("<container>", container.name());
     update("canary", spec("canary", canary, "", "", "a"));
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> get("/services/canary").toString().contains("skep promote"));
+    await().until(() -> get("/services/canary").toString().contains("skep promote"));
   }
 
   private static void autoscale(String name, long replicas) {
@@ -175,9 +173,7 @@ final class RequestActionsTest {
         "{'compose':{'services':{'a':{'image':'a:1','deploy':{'replicas':0,'labels':{'team':'a'}}}},"
             + "'networks':{'default':{'labels':{'team':'a'}}}}}";
     String deployment = post("/skep/v1/stacks/shop/deploy", stack).path("id").asText();
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> get("/skep/v1/deployments/" + deployment).has("endedAt"));
+    await().until(() -> get("/skep/v1/deployments/" + deployment).has("endedAt"));
     remember("shop", deployment);
     VALUES.put("<shop.brief>", deployment.substring(0, 7));
 

@@ -1,10 +1,9 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.api.access.TeamSwarm.Answer;
-import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +32,6 @@ final class TeamDataTest {
       swarm.member("bob", "b");
       create(swarm, "alice", "a").ok();
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(swarm.get("alice", "/skep/v1/data?sizes=1").ok().body())

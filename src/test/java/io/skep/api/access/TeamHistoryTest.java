@@ -1,7 +1,7 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.access.TeamSwarm.Answer;
@@ -205,7 +205,6 @@ final class TeamHistoryTest {
     String who = user("a");
     swarm.send(who, "POST", "/services/create", spec("web", "a", "1", 1)).ok();
     await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () ->
                 swarm.get(who, "/skep/v1/why/task/web.1?told=true").body().contains("created web"));
@@ -243,7 +242,6 @@ final class TeamHistoryTest {
         .contains("\"output\":\"denied\"");
     assertThat(swarm.get(user("b"), "/skep/v1/services/web/health").status()).isEqualTo(403);
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.get(user("b"), LOG + "&refused=true").body())

@@ -5,6 +5,7 @@ import io.skep.api.http.ListenAddress;
 import io.skep.ca.PemContext;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -102,7 +103,7 @@ final class TeamSwarm implements AutoCloseable {
       String who, String method, String path, String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
-            .timeout(LocalDaemon.SOON)
+            .timeout(Wait.TIMEOUT)
             .header("Content-Type", "application/json")
             .header("Authorization", "Bearer " + tokens.get(who))
             .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));

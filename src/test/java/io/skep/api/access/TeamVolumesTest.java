@@ -1,13 +1,12 @@
 package io.skep.api.access;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.access.TeamSwarm.Answer;
 import io.skep.api.http.FakeEngine;
 import io.skep.testbed.EngineVolumes;
-import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -199,7 +198,6 @@ final class TeamVolumesTest {
     swarm.send("ada", "POST", "/volumes/create", "{'Name':'scratch'}").ok();
     swarm.send("ada", "DELETE", "/volumes/scratch", "").ok();
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(swarm.get("ada", "/skep/v1/events?type=request-served").ok().body())

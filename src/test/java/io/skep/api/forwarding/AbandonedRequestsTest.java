@@ -2,8 +2,8 @@ package io.skep.api.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.daemon.manager.SessionPeers;
 import io.skep.model.NodeId;
+import io.skep.testbed.Wait;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ final class AbandonedRequestsTest {
   void aFollowerNoticesThatItsClientHasLeft() {
     CompletableFuture<String> told = new CompletableFuture<>();
     AbandonedRequests.watch(new CompletableFuture<>(), () -> true, () -> told.complete(""));
-    assertThat(told).succeedsWithin(SessionPeers.PATIENCE);
+    assertThat(told).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test

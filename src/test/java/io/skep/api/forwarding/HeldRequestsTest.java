@@ -1,14 +1,14 @@
 package io.skep.api.forwarding;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import io.skep.testbed.Wait;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Requests that wait for a leader are tried again in time, but not all at once. */
@@ -43,9 +43,9 @@ final class HeldRequestsTest {
   @Test
   void allHaveATurnAtLast() {
     times(20).forEach(each -> hold());
-    Awaitility.await().until(() -> turns.get() > 40);
+    await().until(() -> turns.get() > 40);
     open.set(true);
-    Awaitility.await().until(() -> goneOn.get() == 20);
+    await().until(() -> goneOn.get() == 20);
   }
 
   @Test
@@ -55,19 +55,19 @@ final class HeldRequestsTest {
             .map(each -> held.hold(in(60)).thenRun(held::heard).toCompletableFuture())
             .toList();
     held.heard();
-    assertThat(others).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofSeconds(20)));
+    assertThat(others).allSatisfy(each -> assertThat(each).succeedsWithin(Wait.TIMEOUT));
   }
 
   @Test
   void whereNothingSpeaksAgainstItAllGoOn() {
     open.set(true);
     var all = times(5).stream().map(each -> held.hold(in(60)).toCompletableFuture()).toList();
-    assertThat(all).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofSeconds(20)));
+    assertThat(all).allSatisfy(each -> assertThat(each).succeedsWithin(Wait.TIMEOUT));
   }
 
   @Test
   void whoseTimeIsOverNeedNotWaitForThoseBefore() {
     times(100_000).forEach(each -> held.hold(in(60)));
-    assertThat(held.hold(in(0)).toCompletableFuture()).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(held.hold(in(0)).toCompletableFuture()).succeedsWithin(Wait.TIMEOUT);
   }
 }

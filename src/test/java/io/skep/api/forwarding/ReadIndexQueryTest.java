@@ -2,6 +2,7 @@ package io.skep.api.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.testbed.Wait;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,7 +30,8 @@ final class ReadIndexQueryTest {
           });
 
   private CompletableFuture<OptionalLong> sent() throws InterruptedException {
-    return Optional.ofNullable(asked.poll(60, TimeUnit.SECONDS)).orElseThrow();
+    return Optional.ofNullable(asked.poll(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+        .orElseThrow();
   }
 
   @Test

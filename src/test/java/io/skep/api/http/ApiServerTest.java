@@ -1,5 +1,6 @@
 package io.skep.api.http;
 
+import static io.skep.testbed.Wait.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.model.Principal;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
@@ -205,7 +207,7 @@ final class ApiServerTest {
     RawClient.Answer answer = client.answer("POST");
     assertThat(answer.status()).isEqualTo(413);
     client.close();
-    assertThat(sent).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(sent).succeedsWithin(Wait.TIMEOUT);
   }
 
   private void sendChunksUntilRefused() {
@@ -244,14 +246,14 @@ final class ApiServerTest {
     assertThat(client.head().status()).isEqualTo(200);
     assertThat(client.read(3 + "tick\n".length() + 2)).isEqualTo("5\r\ntick\n\r\n");
     client.close();
-    assertThat(streamCancelled).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(streamCancelled).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
   void aStreamEndsWhenItsClientHalfCloses() throws IOException {
     client.request("GET", "/stream").shutdownOutput();
     assertThat(client.rest()).startsWith("HTTP/1.1 200 OK").endsWith("0\r\n\r\n");
-    assertThat(streamCancelled).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(streamCancelled).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
@@ -335,7 +337,7 @@ final class ApiServerTest {
         answers.add(threads.submit(this::oneAnswer));
       }
       for (Future<Integer> answer : answers) {
-        assertThat(answer.get(20, TimeUnit.SECONDS)).isEqualTo(200);
+        assertThat(answer.get(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(200);
       }
     }
   }
@@ -349,11 +351,11 @@ final class ApiServerTest {
   @Test
   void closingLetsAnAnswerUnderWayBeFinished() throws Exception {
     client.request("GET", "/slow");
-    slowAsked.get(5, TimeUnit.SECONDS);
+    await(slowAsked);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> facade.server().close());
     slow.complete(ApiResponse.text(200, "done"));
     assertThat(client.answer("GET").body()).isEqualTo("done");
-    assertThat(closed).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(closed).succeedsWithin(Wait.TIMEOUT);
     assertThat(Path.of(facade.unix().toString().substring("unix://".length()))).doesNotExist();
   }
 

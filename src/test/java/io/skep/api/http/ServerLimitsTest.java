@@ -1,12 +1,11 @@
 package io.skep.api.http;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +136,6 @@ final class ServerLimitsTest {
       // Such a connection is closed if its request takes seconds to arrive.
       RawClient.Answer got =
           await()
-              .atMost(Duration.ofMinutes(1))
               .ignoreExceptions()
               .until(
                   () -> {
@@ -159,7 +157,7 @@ final class ServerLimitsTest {
       assertThat(got.status()).isEqualTo(429);
       assertThat(got.body()).contains("skep.limits.client-streams");
     }
-    await().atMost(Duration.ofMinutes(1)).until(() -> endedStreams.get() == 1);
+    await().until(() -> endedStreams.get() == 1);
   }
 
   @Test
@@ -170,7 +168,7 @@ final class ServerLimitsTest {
 
     client.close();
 
-    await().atMost(Duration.ofMinutes(1)).until(request.clientLeft()::getAsBoolean);
+    await().until(request.clientLeft()::getAsBoolean);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.skep.api.move;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -64,10 +64,9 @@ final class DataMovesTest {
     manager
         .get("/services")
         .forEach(it -> manager.skep("api", "DELETE", "/services/" + it.path("ID").asText()));
-    await().atMost(LocalDaemon.SOON).until(() -> manager.get("/tasks").isEmpty());
+    await().until(() -> manager.get("/tasks").isEmpty());
     // A cancelled move claims its volumes until the new node has discarded the copy.
     await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () ->
                 List.of("done", "failed")
@@ -81,7 +80,6 @@ final class DataMovesTest {
         "{\"Role\":\"%s\",\"Availability\":\"%s\"}"
             .formatted(node.equals("m") ? "manager" : "worker", availability);
     await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () ->
                 manager
@@ -103,7 +101,7 @@ final class DataMovesTest {
                 + "'Placement':{'Constraints':['node.role==worker']},'ContainerSpec':{'Image':'a:1',"
                 + "'Mounts':[{'Type':'volume','Source':'%s','Target':'/d'}]}}}")
             .formatted(name, ids.get("a"), mode, volume));
-    await().atMost(LocalDaemon.SOON).until(() -> nodesOf(name).equals(List.of(ids.get("a"))));
+    await().until(() -> nodesOf(name).equals(List.of(ids.get("a"))));
   }
 
   private void serve(String name, String volume) {
@@ -162,7 +160,7 @@ final class DataMovesTest {
     spec.withObject("/Mode/Replicated").put("Replicas", 2);
     manager.post("/services/site/update?version=" + service.at("/Version/Index"), spec.toString());
 
-    await().atMost(LocalDaemon.SOON).until(() -> nodesOf("site").size() == 2);
+    await().until(() -> nodesOf("site").size() == 2);
     assertThat(nodesOf("site")).containsOnly(ids.get("b"));
   }
 
@@ -178,7 +176,6 @@ final class DataMovesTest {
     spec.withArray("/TaskTemplate/Placement/Constraints").add("node.id==" + ids.get("a"));
     manager.post("/services/till/update?version=" + service.at("/Version/Index"), spec.toString());
     await()
-        .atMost(LocalDaemon.SOON)
         .until(
             () ->
                 manager.get("/tasks").toString().contains("move them back")

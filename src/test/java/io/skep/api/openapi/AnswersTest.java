@@ -1,7 +1,7 @@
 package io.skep.api.openapi;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,7 +26,6 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,7 +120,7 @@ final class AnswersTest {
           "/services/tried/update?version=" + api.get("/services/tried").at("/Version/Index");
       api.post(update + "&dryRun=true", spec.formatted(++forced));
       api.post(update, spec.formatted(forced));
-      until(() -> api.get("/services/tried").toString().contains("skep promote"));
+      await().until(() -> api.get("/services/tried").toString().contains("skep promote"));
       api.post(SKEP + object + "/promote");
     }
     api.delete("/services/tried");
@@ -137,22 +136,24 @@ final class AnswersTest {
     api.post(
         "/services/create",
         "{'Name':'db','TaskTemplate':{'ContainerSpec':{'Image':'a:1','Mounts':[{'Type':'cluster','Source':'group:g','Target':'/d'}]}}}");
-    until(
-        () ->
-            !api.get(all).at("/volumes/0/nodes").isEmpty()
-                && !api.get(all).at("/volumes/0/problems").isEmpty());
+    await()
+        .until(
+            () ->
+                !api.get(all).at("/volumes/0/nodes").isEmpty()
+                    && !api.get(all).at("/volumes/0/problems").isEmpty());
     api.get("/volumes");
     api.refused(409, "POST", all + "/disk/release", "{}");
     String node = api.get("/volumes/disk").at("/ClusterVolume/PublishStatus/0/NodeID").asText();
     api.delete("/services/db");
-    until(
-        () ->
-            api.send(
-                        "POST",
-                        all + "/disk/release",
-                        "{'node':'%s','withoutDriver':true}".formatted(node))
-                    .status()
-                == 200);
+    await()
+        .until(
+            () ->
+                api.send(
+                            "POST",
+                            all + "/disk/release",
+                            "{'node':'%s','withoutDriver':true}".formatted(node))
+                        .status()
+                    == 200);
     String update =
         "/volumes/disk?version=" + api.get("/volumes/disk").at("/ClusterVolume/Version/Index");
     assertThat(api.send("PUT", update, "{'Spec':{'Availability':'drain'}}").status())
@@ -185,7 +186,7 @@ final class AnswersTest {
     String last = SKEP + "/deployments/blog";
     String good =
         "{'compose':{'services':{'web':{'image':'a:1','deploy':{'update_config':{'monitor':'1ms'}}}}}}";
-    Runnable toEnd = () -> until(() -> api.get(last).has("endedAt"));
+    Runnable toEnd = () -> await().until(() -> api.get(last).has("endedAt"));
     api.post(deploy + "?dryRun=true", good);
     api.post(deploy, good);
     toEnd.run();
@@ -232,15 +233,18 @@ final class AnswersTest {
     api.refused(500, "POST", "/services/web/update?version=1", next);
     api.post(update("/services/web") + "&dryRun=true", next);
     api.post(update("/services/web"), next);
-    until(() -> api.get("/services/web").at("/UpdateStatus/State").asText().equals("completed"));
+    await()
+        .until(
+            () -> api.get("/services/web").at("/UpdateStatus/State").asText().equals("completed"));
     api.post(SKEP + "/services/web/rollback?revision=1&dryRun=true");
     api.post(SKEP + "/services/web/rollback?revision=1");
-    until(
-        () ->
-            api.get("/services/web")
-                .at("/UpdateStatus/State")
-                .asText()
-                .equals("rollback_completed"));
+    await()
+        .until(
+            () ->
+                api.get("/services/web")
+                    .at("/UpdateStatus/State")
+                    .asText()
+                    .equals("rollback_completed"));
     api.get(SKEP + "/services/web/revisions");
     api.get(SKEP + "/services/web/revisions?limit=1&fold=true");
 
@@ -253,7 +257,7 @@ final class AnswersTest {
         """);
     api.post(
         "/services/create", "{'Name':'broken','TaskTemplate':{'ContainerSpec':{'Image':'none'}}}");
-    until(() -> api.get("/tasks").findValuesAsText("State").contains("rejected"));
+    await().until(() -> api.get("/tasks").findValuesAsText("State").contains("rejected"));
     api.get("/services?status=true");
     api.get("/services/web?insertDefaults=true");
     api.refused(404, "GET", "/services/none", "");
@@ -288,7 +292,7 @@ final class AnswersTest {
     containers.write(container, true, "out of luck\n".getBytes(StandardCharsets.UTF_8));
     assertThat(api.get(SKEP + "/services/once/lines").path("lines")).hasSize(1);
     containers.crash(container, 3);
-    until(() -> !api.get(SKEP + "/services/once/output").at("/tasks/0/lines").isEmpty());
+    await().until(() -> !api.get(SKEP + "/services/once/output").at("/tasks/0/lines").isEmpty());
     api.get(SKEP + "/why/task/once.1?told=true");
     api.delete("/services/once");
   }
@@ -322,13 +326,13 @@ final class AnswersTest {
     String list = "/tasks?filters=%7B%22label%22:%5B%22io.skep.run%22%5D%7D";
     try (RawClient run = api.open("POST", target, body)) {
       api.check("POST", target, body, new RawClient.Answer(run.head(), ""));
-      until(() -> api.get(list).at("/0/Status/State").asText().equals("running"));
+      await().until(() -> api.get(list).at("/0/Status/State").asText().equals("running"));
       String steps = SKEP + "/runs/" + api.get(list).at("/0/ID").asText();
       api.post(steps + "/input", "exit");
       api.post(steps + "/resize?h=24&w=80");
       api.post(steps + "/signal?signal=INT");
     }
-    until(() -> api.get(list).isEmpty());
+    await().until(() -> api.get(list).isEmpty());
   }
 
   private void nodes(String address) throws IOException {
@@ -350,7 +354,9 @@ final class AnswersTest {
                   .formatted(FreePorts.next(), address, token));
       api.at(worker.host()).post(SKEP + "/address", "{'address':'127.0.0.1'}");
       api.post(SKEP + "/rebalance?dryRun=true", "{'services':[]}");
-      until(() -> api.post(SKEP + "/rebalance", "{'services':['pair']}").findValue("to") != null);
+      await()
+          .until(
+              () -> api.post(SKEP + "/rebalance", "{'services':['pair']}").findValue("to") != null);
       api.delete("/services/pair");
       moves(first, worker);
       api.at(worker.host()).post("/swarm/leave?force=true");
@@ -362,7 +368,7 @@ final class AnswersTest {
     }
     String labelled = "{'Role':'manager','Availability':'active','Labels':{'zone':'a'}}";
     // The node's own reports change its version too.
-    until(() -> api.send("POST", update("/nodes/" + first), labelled).status() == 200);
+    await().until(() -> api.send("POST", update("/nodes/" + first), labelled).status() == 200);
     api.delete(SKEP + "/tokens/" + api.get(SKEP + "/tokens").at("/tokens/0/id").asText());
   }
 
@@ -375,17 +381,18 @@ final class AnswersTest {
             + "{'Image':'a:1','Mounts':[{'Type':'volume','Source':'rows','Target':'/d'}]}}}";
     api.post("/services/create", spec.formatted("db", "Replicated", from));
     api.post("/services/create", spec.formatted("dump", "ReplicatedJob", from));
-    until(
-        () ->
-            api.get("/tasks?filters=%7B%22service%22:%5B%22dump%22%5D%7D")
-                .toString()
-                .contains("\"started\""));
+    await()
+        .until(
+            () ->
+                api.get("/tasks?filters=%7B%22service%22:%5B%22dump%22%5D%7D")
+                    .toString()
+                    .contains("\"started\""));
     Files.writeString(folder.resolve("volumes/rows/_data/table"), "one");
     api.get(SKEP + "/move-plan?slot=db.1");
     String moves = SKEP + "/nodes/" + from + "/moves";
     api.post(moves + "/" + api.post(moves, "{'slot':'db'}").path("id").asText() + "/cancel");
     api.delete("/services/dump");
-    await().atMost(LocalDaemon.SOON).untilAsserted(() -> api.post(moves, "{'slot':'db'}"));
+    await().untilAsserted(() -> api.post(moves, "{'slot':'db'}"));
     manager.skep("data", "watch", "db").orThrow();
     api.get(SKEP + "/moves/db");
     api.get(SKEP + "/moves");
@@ -398,34 +405,39 @@ final class AnswersTest {
     api.post(SKEP + "/data/prune?dryRun=true", "{'service':'db'}");
     api.get(SKEP + "/data?sizes=true");
     api.post(data + "return", "{'to':'" + from + "'}");
-    until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> manager.skep("data", "move", "--yes", "db").exit() == 0);
+    await().until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
+    await().until(() -> manager.skep("data", "move", "--yes", "db").exit() == 0);
     api.post(data + "return", "{'to':'" + from + "'}");
-    until(
-        () ->
-            api.post(SKEP + "/data/prune", "{'service':'db'}")
-                .findValuesAsText("kept")
-                .contains(""));
+    await()
+        .until(
+            () ->
+                api.post(SKEP + "/data/prune", "{'service':'db'}")
+                    .findValuesAsText("kept")
+                    .contains(""));
 
     loseVolume();
     scaleWithPolicy(1, "0s");
-    until(() -> api.get(SKEP + "/data?service=db").toString().contains("has lost its data"));
+    await()
+        .until(() -> api.get(SKEP + "/data?service=db").toString().contains("has lost its data"));
     api.post(data + "accept");
     loseVolume();
     api.post(data + "start-empty", "{'slot':1}");
   }
 
   private void loseVolume() throws IOException {
-    until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
+    await().until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
     Files.writeString(folder.resolve("volumes/rows/_data/table"), "two");
-    until(
-        () -> api.get(SKEP + "/data?service=db").at("/volumes/0/state").asText().equals("filled"));
+    await()
+        .until(
+            () ->
+                api.get(SKEP + "/data?service=db")
+                    .at("/volumes/0/state")
+                    .asText()
+                    .equals("filled"));
     scaleWithPolicy(0, "never");
-    until(() -> containers.users("rows").isEmpty());
+    await().until(() -> containers.users("rows").isEmpty());
     containers.volumes().removeIfUnused("rows");
-    until(() -> api.get(SKEP + "/data?service=db").toString().contains("lacks its data"));
+    await().until(() -> api.get(SKEP + "/data?service=db").toString().contains("lacks its data"));
   }
 
   private void scaleWithPolicy(int replicas, String policy) {
@@ -448,7 +460,7 @@ final class AnswersTest {
           all,
           "{'name':'lost','after':0,'types':['swarm'],'webhook':{'url':'http://127.0.0.1:%d','retrySeconds':1}}"
               .formatted(FreePorts.next()));
-      until(() -> !api.get(all + "/lost").path("undelivered").isEmpty());
+      await().until(() -> !api.get(all + "/lost").path("undelivered").isEmpty());
       api.post(all + "/lost/redeliver");
       api.delete(all + "/lost");
       api.get(all);
@@ -458,7 +470,7 @@ final class AnswersTest {
   }
 
   private void operations() throws GeneralSecurityException {
-    until(() -> api.send("GET", SKEP + "/health", "").status() == 200);
+    await().until(() -> api.send("GET", SKEP + "/health", "").status() == 200);
     for (String path : List.of("/metrics", "/doctor", "/upgrade", "/retention", "/export")) {
       api.get(SKEP + path);
     }
@@ -582,10 +594,6 @@ final class AnswersTest {
 
   private String update(String object) {
     return object + "/update?version=" + api.get(object).at("/Version/Index");
-  }
-
-  private static void until(Callable<Boolean> condition) {
-    await().atMost(LocalDaemon.SOON).pollInSameThread().until(condition);
   }
 
   /** An engine without objects of its own, in which a shell can be started. */

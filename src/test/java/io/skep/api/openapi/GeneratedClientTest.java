@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class GeneratedClientTest {
   private static final Path SOURCE = Path.of("src/test/resources/client");
   private static final Path BUILD = Path.of("target/client");
-  private static final Duration LIMIT = Duration.ofMinutes(4);
 
   @TempDir Path folder;
 
@@ -79,6 +77,6 @@ final class GeneratedClientTest {
   private static String run(Map<String, String> environment, String command) {
     ProcessBuilder prepared = new ProcessBuilder(List.of(command.split(" ")));
     prepared.directory(BUILD.toFile()).environment().putAll(environment);
-    return Ran.of(LIMIT, prepared).orThrow();
+    return Ran.of(prepared).orThrow();
   }
 }

@@ -1,11 +1,11 @@
 package io.skep.api.proxy;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.message.Headers;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +29,8 @@ final class EngineClientTest {
   }
 
   private static EngineClient.Answer send(FakeEngine engine) throws Exception {
-    return new EngineClient(engine.address())
-        .send("POST", "/networks/create", Headers.NONE, ByteString.fromArray(new byte[LARGE]))
-        .toCompletableFuture()
-        .get(1, TimeUnit.MINUTES);
+    return await(
+        new EngineClient(engine.address())
+            .send("POST", "/networks/create", Headers.NONE, ByteString.fromArray(new byte[LARGE])));
   }
 }

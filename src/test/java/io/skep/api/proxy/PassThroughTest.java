@@ -1,8 +1,8 @@
 package io.skep.api.proxy;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
@@ -10,11 +10,11 @@ import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.message.RequestHead;
+import io.skep.testbed.Wait;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,8 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How requests are passed through between a client and an engine of version 1.41. */
 @Timeout(30)
 final class PassThroughTest {
-
-  private static final Duration SOON = Duration.ofSeconds(5);
 
   @TempDir Path folder;
   private FakeEngine engine;
@@ -160,7 +158,7 @@ final class PassThroughTest {
     assertThat(client.read(7)).isEqualTo("2\r\na\n\r\n");
     assertThat(engineSide).isNotDone();
     client.close();
-    assertThat(engineSide).succeedsWithin(SOON);
+    assertThat(engineSide).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
@@ -222,7 +220,7 @@ final class PassThroughTest {
     assertThat(client.read(4)).isEqualTo("out1");
     client.send("in").shutdownOutput();
     assertThat(client.rest()).isEqualTo("out2");
-    assertThat(engineSide).succeedsWithin(SOON);
+    assertThat(engineSide).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
@@ -238,7 +236,7 @@ final class PassThroughTest {
     client.request("POST", "/containers/x/attach?stream=1").send("typed").shutdownOutput();
     assertThat(client.head().status()).isEqualTo(200);
     assertThat(client.rest()).isEqualTo("shown");
-    assertThat(engineSide).succeedsWithin(SOON);
+    assertThat(engineSide).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
@@ -260,7 +258,7 @@ final class PassThroughTest {
             });
     client.request("POST", "/exec/1/start").head();
     client.close();
-    assertThat(engineSide).succeedsWithin(SOON);
+    assertThat(engineSide).succeedsWithin(Wait.TIMEOUT);
   }
 
   @Test
@@ -324,6 +322,6 @@ final class PassThroughTest {
     assertThatThrownBy(() -> engineSide.get(300, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     assertThat(client.read(50_000_000 - 1000)).hasSize(50_000_000 - 1000);
-    assertThat(engineSide).succeedsWithin(SOON);
+    assertThat(engineSide).succeedsWithin(Wait.TIMEOUT);
   }
 }

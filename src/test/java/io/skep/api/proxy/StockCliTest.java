@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -34,8 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EngineTest
 final class StockCliTest {
-
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir static Path folder;
   private static Path work;
@@ -78,7 +75,7 @@ final class StockCliTest {
     shell.environment().put("DOCKER_CONFIG", "/nonexistent");
     shell.environment().put("DOCKER_HOST", dockerHost);
     shell.environment().put("W", side);
-    return Ran.of(LIMIT, shell);
+    return Ran.of(shell);
   }
 
   private static String seen(Ran ran) {

@@ -1,7 +1,7 @@
 package io.skep.api.run;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.agent.engine.Engine;
@@ -49,9 +49,7 @@ final class RunBesideTest {
       daemon.init();
       api.send(Request.Method.POST, "/services/create", WEB, Map.of("X-Registry-Auth", CREDENTIALS))
           .close();
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> daemon.get("/nodes").at("/0/Status/State").asText().equals("ready"));
+      await().until(() -> daemon.get("/nodes").at("/0/Status/State").asText().equals("ready"));
 
       String container =
           LocalDaemon.run(
@@ -63,9 +61,7 @@ final class RunBesideTest {
       assertThat(daemon.skep("ps").orThrow()).contains("web.run.1");
       assertThat(daemon.get("/tasks")).isEmpty();
       daemon.engine().crash(container, 3);
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> daemon.skep("log", "--service", "web").out().contains("exit code 3"));
+      await().until(() -> daemon.skep("log", "--service", "web").out().contains("exit code 3"));
       assertThat(daemon.skep("why", container).orThrow()).containsOnlyOnce(" ran migrate");
       for (String command : List.of("health", "undo", "why web", "what-if --from 1h")) {
         assertThat(daemon.skep(command.split(" ")).out())

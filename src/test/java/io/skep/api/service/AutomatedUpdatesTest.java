@@ -1,8 +1,8 @@
 package io.skep.api.service;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.LocalDaemon;
@@ -72,9 +72,7 @@ final class AutomatedUpdatesTest {
     daemon.post("/services/create", JOB.formatted("often", "* * * * * *"));
     JsonNode read = daemon.get("/services/often");
     long seen = iteration(read);
-    await()
-        .atMost(LocalDaemon.SOON)
-        .until(() -> iteration(daemon.get("/services/often")) > seen + 1);
+    await().until(() -> iteration(daemon.get("/services/often")) > seen + 1);
 
     String rarely = JOB.formatted("often", "0 0 29 2 *");
     update(read, rarely);

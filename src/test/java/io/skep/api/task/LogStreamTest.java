@@ -1,8 +1,8 @@
 package io.skep.api.task;
 
 import static io.skep.simulation.Specs.description;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.api.gate.ActiveSwarm;
@@ -32,11 +32,11 @@ import io.skep.protocol.LogOptions;
 import io.skep.protocol.TaskLogs;
 import io.skep.state.LiveView;
 import io.skep.state.World;
+import io.skep.testbed.Wait;
 import io.skep.testdata.Life;
 import io.skep.testdata.Specs;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,6 @@ import org.junit.jupiter.api.Test;
  * event log.
  */
 final class LogStreamTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
   private static final ServiceId SERVICE = new ServiceId("s1");
   private static final NodeId NODE = new NodeId("n1");
   private static final ActorTestKit ACTORS =
@@ -97,7 +96,7 @@ final class LogStreamTest {
     logs.gate = new CountDownLatch(1);
     running("t1");
     feed();
-    await().atMost(LONG).until(() -> logs.opened.containsKey("t1"));
+    await().until(() -> logs.opened.containsKey("t1"));
 
     running("t2");
     feed();
@@ -131,11 +130,11 @@ final class LogStreamTest {
     logs.gate = new CountDownLatch(1);
     running("t1");
     feed();
-    await().atMost(LONG).until(() -> logs.opened.containsKey("t1"));
+    await().until(() -> logs.opened.containsKey("t1"));
     lines.cancel();
     logs.gate.countDown();
 
-    await().atMost(LONG).until(() -> logs.closed.containsKey("t1"));
+    await().until(() -> logs.closed.containsKey("t1"));
   }
 
   @Test
@@ -168,7 +167,7 @@ final class LogStreamTest {
     running("away1");
     feed();
     SinkQueueWithCancel<ByteString> lines = stream(true);
-    await().atMost(LONG).until(() -> logs.opened.containsKey("away1"));
+    await().until(() -> logs.opened.containsKey("away1"));
     running("t1");
     feed();
     assertThat(next(lines)).isEqualTo("of t1");
@@ -222,9 +221,7 @@ final class LogStreamTest {
     SinkQueueWithCancel<ByteString> lines = stream(true, 3);
 
     LogOptions again =
-        await()
-            .atMost(LONG)
-            .until(() -> logs.options.get("away1"), it -> it != null && it.tail() < 0);
+        await().until(() -> logs.options.get("away1"), it -> it != null && it.tail() < 0);
     assertThat(again.since()).isBetween(before, Instant.now());
     lines.cancel();
   }
@@ -321,7 +318,7 @@ final class LogStreamTest {
     return lines
         .pull()
         .toCompletableFuture()
-        .orTimeout(LONG.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join()
         .map(ByteString::utf8String)
         .orElse("(end)");

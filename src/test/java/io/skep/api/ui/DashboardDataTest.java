@@ -1,8 +1,7 @@
 package io.skep.api.ui;
 
-import static io.skep.testbed.LocalDaemon.SOON;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -40,7 +39,7 @@ final class DashboardDataTest {
     alpha.keepVolumesIn(Files.createDirectory(folder.resolve("alpha-volumes")));
     beta.keepVolumesIn(Files.createDirectory(folder.resolve("beta-volumes")));
     beta.daemon().join(alpha.daemon(), alpha.daemon().init(), "Worker");
-    await().atMost(SOON).until(() -> get("/nodes").findValuesAsText("Hostname").size() == 2);
+    await().until(() -> get("/nodes").findValuesAsText("Hostname").size() == 2);
     skep("access", "enable");
     admin = tokenOf("adam", "admin");
     browser.open(alpha.daemon().post("/skep/v1/ui/links", "{}").get("url").asText());
@@ -67,7 +66,7 @@ final class DashboardDataTest {
   @AfterEach
   void clear() {
     get("/services").forEach(it -> skep("api", "DELETE", "/services/" + it.get("ID").asText()));
-    await().atMost(SOON).until(() -> get("/tasks").isEmpty());
+    await().until(() -> get("/tasks").isEmpty());
     setAvailability("beta", "active");
     assertThat(browser.errors()).isEmpty();
   }
@@ -135,7 +134,7 @@ final class DashboardDataTest {
   }
 
   private static void awaitRunning(StagedNode node, String service) {
-    await().atMost(SOON).until(() -> !node.running(service + ".").isEmpty());
+    await().until(() -> !node.running(service + ".").isEmpty());
   }
 
   @Test
@@ -188,7 +187,7 @@ final class DashboardDataTest {
     browser.see("[data-node=beta] .badge", "drain");
     assertThat(get("/services/stuck").at("/Spec/Labels").path(DataPolicy.LABEL).asText())
         .isEqualTo("never");
-    await().atMost(SOON).until(() -> get("/tasks").findValuesAsText("State").contains("pending"));
+    await().until(() -> get("/tasks").findValuesAsText("State").contains("pending"));
     assertThat(alpha.running("stuck")).isEmpty();
     browser.click("#active");
     browser.click("#apply");
@@ -265,7 +264,6 @@ final class DashboardDataTest {
     browser.go("services/mail?tab=tasks");
     browser.see("#tasks .healthy", "●");
     await()
-        .atMost(SOON)
         .until(
             () ->
                 get("/skep/v1/data?service=mail").at("/volumes/0/state").asText().equals("filled"));

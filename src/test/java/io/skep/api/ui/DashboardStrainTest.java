@@ -1,8 +1,7 @@
 package io.skep.api.ui;
 
-import static io.skep.testbed.LocalDaemon.SOON;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Browser;
 import io.skep.testbed.LocalDaemon;
@@ -26,7 +25,7 @@ final class DashboardStrainTest {
           {'Name':'flood','Mode':{'Replicated':{'Replicas':2700}},'TaskTemplate':{
            'ContainerSpec':{'Image':'a'},'Placement':{'Constraints':['node.hostname==none']}}}
           """);
-      await().atMost(SOON).until(() -> daemon.swarm().view().current().index() > 5400);
+      await().until(() -> daemon.swarm().view().current().index() > 5400);
       browser.open(daemon.post("/skep/v1/ui/links", "{}").get("url").asText());
       browser.click("nav a[href='#timeline']");
       browser.see("#events", "no suitable node", "only what people did", "service flood");
@@ -54,9 +53,7 @@ final class DashboardStrainTest {
               Mode: {Replicated: {Replicas: 0}}, TaskTemplate: {ContainerSpec: {Image: 'a'}}}});
           })
           """);
-      await()
-          .atMost(SOON.multipliedBy(2))
-          .until(() -> browser.find(".filters").getText().contains("1000 idle"));
+      await().until(() -> browser.find(".filters").getText().contains("1000 idle"));
       assertThat(browser.count("#services .row")).isLessThan(50);
       browser.run("document.getElementById('services').scrollTop = 1e6");
       browser.see("#services", "s999");
@@ -65,10 +62,8 @@ final class DashboardStrainTest {
 
       try (LocalDaemon second = new LocalDaemon(folder.resolve("second"))) {
         second.join(first, address, "Manager");
-        await().atMost(SOON).ignoreExceptions().until(() -> second.get("/nodes").size() == 2);
-        await()
-            .atMost(SOON)
-            .until(() -> first.get("/nodes").findValuesAsText("Reachability").size() == 2);
+        await().ignoreExceptions().until(() -> second.get("/nodes").size() == 2);
+        await().until(() -> first.get("/nodes").findValuesAsText("Reachability").size() == 2);
       }
       browser.see("#trouble", "Not live", "leader");
       browser.run("location.reload()");

@@ -1,8 +1,7 @@
 package io.skep.api.ui;
 
-import static io.skep.testbed.LocalDaemon.SOON;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.Browser;
 import java.io.IOException;
@@ -293,7 +292,6 @@ final class DashboardTest {
     browser.click("#download");
     Path file = folder.resolve("shop_db.log");
     await()
-        .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(
             () -> assertThat(Files.readString(file)).contains("FIRST-ERROR", "line 1099"));
@@ -480,10 +478,7 @@ final class DashboardTest {
     } finally {
       swarm.manager().reopen();
       String port = "{'port':%d}".formatted(URI.create(link).getPort());
-      await()
-          .atMost(SOON)
-          .ignoreExceptions()
-          .untilAsserted(() -> swarm.root().post("/skep/v1/ui/links", port));
+      await().ignoreExceptions().untilAsserted(() -> swarm.root().post("/skep/v1/ui/links", port));
     }
     browser.see(".sign-in", "session has ended", "skep ui");
     browser.find("[name=token]").sendKeys(admin, Keys.ENTER);

@@ -1,7 +1,7 @@
 package io.skep.api.ui;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Rights;
@@ -58,9 +58,7 @@ final class OverviewTest {
       leader.post("/services/create", WEB);
       leader.post("/services/create", DB);
       leader.awaitRunning(2);
-      await()
-          .atMost(LocalDaemon.SOON)
-          .until(() -> follower.skep("health", "web").out().contains("failing"));
+      await().until(() -> follower.skep("health", "web").out().contains("failing"));
       assertThat(follower.skep("health", "web").exit()).isOne();
 
       assertThat(follower.skep("health", "--services").out().lines().skip(1))
@@ -100,7 +98,6 @@ final class OverviewTest {
     assertThat(usage.at("/reservation/memory").asLong()).isEqualTo(8 << 20);
     assertThat(usage.path("marks").findValuesAsText("text")).containsExactly("created");
     await()
-        .atMost(LocalDaemon.SOON)
         .untilAsserted(
             () ->
                 assertThat(

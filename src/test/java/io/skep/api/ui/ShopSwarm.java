@@ -1,13 +1,11 @@
 package io.skep.api.ui;
 
-import static io.skep.testbed.LocalDaemon.SOON;
-import static org.awaitility.Awaitility.await;
+import static io.skep.testbed.Wait.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +37,7 @@ final class ShopSwarm implements AutoCloseable {
     }
     String address = root().init();
     nodes.stream().skip(1).forEach(node -> node.daemon().join(root(), address, "Worker"));
-    await()
-        .atMost(SOON)
-        .until(() -> root().get("/nodes").findValuesAsText("Hostname").size() == nodes.size());
+    await().until(() -> root().get("/nodes").findValuesAsText("Hostname").size() == nodes.size());
     deployShop();
     service("monitoring_prometheus", "prom/prometheus:v3.5", "", SIZED, replicas(1));
     service("monitoring_grafana", "grafana/grafana:12.1", "", "", replicas(1));
@@ -135,7 +131,7 @@ final class ShopSwarm implements AutoCloseable {
   String deployed(String stack, int version, String message, int code, String... lines) {
     String id = deploy(stack, version, message);
     end(stack + "_migrate", code, lines);
-    await().atMost(SOON).until(() -> root().get("/skep/v1/deployments/" + id).has("endedAt"));
+    await().until(() -> root().get("/skep/v1/deployments/" + id).has("endedAt"));
     return id;
   }
 
@@ -175,17 +171,13 @@ final class ShopSwarm implements AutoCloseable {
   void end(String task, int code, String... lines) {
     Map.Entry<StagedNode, String> found = container(task);
     String id = found.getValue().substring(found.getValue().lastIndexOf('.') + 1);
-    await()
-        .atMost(SOON)
-        .until(() -> root().get("/tasks/" + id).at("/Status/State").asText().equals("running"));
+    await().until(() -> root().get("/tasks/" + id).at("/Status/State").asText().equals("running"));
     List.of(lines).forEach(line -> found.getKey().print(found.getValue(), line));
     found.getKey().exit(found.getValue(), code);
   }
 
   private Map.Entry<StagedNode, String> container(String task) {
     return await()
-        .atMost(SOON)
-        .pollDelay(Duration.ZERO)
         .until(
             () ->
                 nodes.stream()

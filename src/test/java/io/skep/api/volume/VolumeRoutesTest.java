@@ -1,7 +1,7 @@
 package io.skep.api.volume;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -103,12 +102,8 @@ final class VolumeRoutesTest {
   /** Returns the id, once the driver has created the volume. */
   private static String created(String name) {
     String id = follower.post("/volumes/create", spec(name, MODE)).at("/ClusterVolume/ID").asText();
-    until(() -> follower.get("/volumes/" + id).path("ClusterVolume").has("Info"));
+    await().until(() -> follower.get("/volumes/" + id).path("ClusterVolume").has("Info"));
     return id;
-  }
-
-  private static void until(Callable<Boolean> condition) {
-    await().atMost(LocalDaemon.SOON).until(condition);
   }
 
   private static void assertError(Answer answer, int status, String message) {
@@ -306,7 +301,7 @@ final class VolumeRoutesTest {
       assertThat(form(send("DELETE", "/volumes/" + name, ""))).isEqualTo("204 ");
     }
     slow.release();
-    until(() -> send("GET", "/volumes/doomed", "").status() == 404);
+    await().until(() -> send("GET", "/volumes/doomed", "").status() == 404);
     assertError(send("DELETE", "/volumes/spared", ""), 404, "volume spared not found");
     assertThat(driver.volumes()).contains("spared").doesNotContain("doomed");
   }
@@ -327,7 +322,7 @@ final class VolumeRoutesTest {
   @Test
   void aProblemIsNamedWhereverAnOperatorLooks() {
     follower.post("/volumes/create", spec("orphan", MODE).replace("csi:latest", "absent"));
-    until(() -> follower.get("/volumes/orphan").has("Status"));
+    await().until(() -> follower.get("/volumes/orphan").has("Status"));
     String problem = "driver absent is not installed";
     assertThat(follower.get("/volumes/orphan").at("/Status/Error").asText()).contains(problem);
     for (String command :
@@ -361,7 +356,7 @@ final class VolumeRoutesTest {
     follower.post(
         "/services/create",
         "{'Name':'db','TaskTemplate':{'ContainerSpec':{'Image':'a:1','Mounts':[{'Type':'cluster','Source':'busy','Target':'/d'}]}}}");
-    until(() -> follower.get("/volumes/busy").has("Status"));
+    await().until(() -> follower.get("/volumes/busy").has("Status"));
     assertThat(form(send("GET", "/volumes/busy", "")))
         .contains("'PublishStatus':[{'NodeID':ID,'State':'pending-publish'}],'Info'");
     String node =
@@ -384,8 +379,13 @@ final class VolumeRoutesTest {
     assertThat(listed(follower, "/volumes")).doesNotContain("busy");
     assertThat(follower.skep("volume", "ls").orThrow()).containsPattern("busy .* removed");
     send("DELETE", "/services/db", "");
-    until(
-        () -> follower.skep("volume", "release", "busy", node).err().contains("--without-driver"));
+    await()
+        .until(
+            () ->
+                follower
+                    .skep("volume", "release", "busy", node)
+                    .err()
+                    .contains("--without-driver"));
     assertThat(follower.skep("volume", "release", "busy", node, "--without-driver").orThrow())
         .startsWith("Released volume busy from ");
     assertThat(follower.skep("volume", "ls").orThrow()).doesNotContain("busy");

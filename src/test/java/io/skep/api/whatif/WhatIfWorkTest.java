@@ -1,5 +1,6 @@
 package io.skep.api.whatif;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,8 +46,8 @@ final class WhatIfWorkTest {
 
     first.progress().runWith(Sink.cancelled(), kit.system());
     refused.countDown();
-    Awaitility.await()
-        .ignoreExceptionsInstanceOf(ApiException.class)
+    await()
+        .ignoreException(ApiException.class)
         .until(
             () ->
                 WhatIfWork.start(time(Collections.emptyIterator()), Changes.NONE, Limits.DEFAULT)

@@ -15,6 +15,7 @@ import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
 import io.skep.files.Directories;
 import io.skep.journal.raft.TestJournal;
+import io.skep.testbed.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The tree has exactly the events of the log, whatever happens to it or to the log. */
 @Tag("integration")
 final class EventTreeTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final SignerKey SIGNER = SignerKey.create("skep/abc");
 
   @TempDir Path folder;
@@ -63,7 +62,7 @@ final class EventTreeTest {
   }
 
   private static Checkpoint checkpoint(EventTree tree) throws InterruptedException {
-    return Checkpoint.of(SignedNote.parse(tree.signed(PATIENCE).checkpoint()));
+    return Checkpoint.of(SignedNote.parse(tree.signed(Wait.TIMEOUT).checkpoint()));
   }
 
   /** Returns the checkpoint that a tree has which is built from the first event on. */
@@ -137,7 +136,7 @@ final class EventTreeTest {
         other.writeText("a", event, "b-" + event);
       }
       try (EventTree tree = EventTree.of(other.log(), folder.resolve("tree"), SIGNER)) {
-        assertThatThrownBy(() -> tree.signed(PATIENCE))
+        assertThatThrownBy(() -> tree.signed(Wait.TIMEOUT))
             .isInstanceOf(TreeUnavailableException.class)
             .hasMessageContaining(
                 "event 21 is not the one that this manager had in its log before");
@@ -154,7 +153,7 @@ final class EventTreeTest {
     }
     try (TestJournal shorter = TestJournal.open(folder.resolve("shorter"));
         EventTree tree = EventTree.of(shorter.log(), folder.resolve("tree"), SIGNER)) {
-      assertThatThrownBy(() -> tree.signed(PATIENCE))
+      assertThatThrownBy(() -> tree.signed(Wait.TIMEOUT))
           .isInstanceOf(TreeUnavailableException.class)
           .hasMessageStartingWith("the log ends at event 1, but this manager had 21 events before");
     }
@@ -164,7 +163,7 @@ final class EventTreeTest {
   void anExportIsVerified() throws Exception {
     write(600);
     try (EventTree tree = tree("tree")) {
-      Export export = tree.signed(PATIENCE).export();
+      Export export = tree.signed(Wait.TIMEOUT).export();
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       for (var piece = export.next(); piece.isPresent(); piece = export.next()) {
         file.writeBytes(piece.get());
@@ -186,7 +185,7 @@ final class EventTreeTest {
     try (EventTree tree = tree("tree")) {
       Checkpoint before = checkpoint(tree);
       write(50);
-      SignedTree signed = tree.signed(PATIENCE);
+      SignedTree signed = tree.signed(Wait.TIMEOUT);
       Checkpoint now = checkpoint(tree);
       List<String> lines = signed.forWitness(before.size()).lines().toList();
       assertThat(lines.getFirst()).isEqualTo("old 41");
@@ -216,7 +215,7 @@ final class EventTreeTest {
   void sigstoreVerifiesCheckpointsAndProofs() throws Exception {
     write(300);
     try (EventTree tree = tree("tree")) {
-      SignedTree signed = tree.signed(PATIENCE);
+      SignedTree signed = tree.signed(Wait.TIMEOUT);
       var checkpoint = Checkpoints.from(signed.checkpoint());
       assertThat(checkpoint.getOrigin()).isEqualTo("skep/abc");
       assertThat(checkpoint.getSize()).isEqualTo(301);

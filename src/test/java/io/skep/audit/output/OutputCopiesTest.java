@@ -1,7 +1,7 @@
 package io.skep.audit.output;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.ca.SecretCipher;
 import io.skep.model.NodeId;
@@ -9,6 +9,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.TaskOutput;
 import io.skep.state.SwarmView;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three managers with real files, of which some do not answer. */
 final class OutputCopiesTest implements OtherManagers {
-  private static final Duration SOON = Duration.ofSeconds(60);
   private static final ServiceId WEB = new ServiceId("web");
   private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
   private static final KeptOutput KEPT =
@@ -82,7 +82,7 @@ final class OutputCopiesTest implements OtherManagers {
     lead("a");
     assertThat(stores.get("a").change(WEB, kept -> kept.emptied(TIME))).isTrue();
     term.changed(WEB);
-    assertThat(term.awaitSpread(WEB, SOON)).contains(List.of(new NodeId("c")));
+    assertThat(term.awaitSpread(WEB, Wait.TIMEOUT)).contains(List.of(new NodeId("c")));
     assertThat(List.of(kept("a"), kept("b"), kept("c"))).containsExactly(0, 0, 1);
 
     away.addAll(Set.of("a", "b"));
@@ -90,7 +90,7 @@ final class OutputCopiesTest implements OtherManagers {
     assertThat(term.awaitLearned(Duration.ZERO)).isFalse();
     assertThat(term.awaitSpread(WEB, Duration.ZERO)).isEmpty();
     away.remove("b");
-    assertThat(term.awaitLearned(SOON)).isTrue();
+    assertThat(term.awaitLearned(Wait.TIMEOUT)).isTrue();
     assertThat(kept("c")).isZero();
   }
 
@@ -101,7 +101,7 @@ final class OutputCopiesTest implements OtherManagers {
     Files.writeString(folder.resolve("b/output/web"), "damaged");
     open("b");
     lead("a");
-    await().atMost(SOON).until(() -> kept("b") == 1 && kept("c") == 1);
+    await().until(() -> kept("b") == 1 && kept("c") == 1);
     assertThat(stores.get("c").digests()).isEqualTo(stores.get("a").digests());
   }
 

@@ -1,7 +1,7 @@
 package io.skep.audit.record;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
@@ -29,7 +29,6 @@ final class LateRecordsTest {
     try (LocalDaemon _ = new LocalDaemon(folder.resolve("w"));
         LocalDaemon manager = new LocalDaemon(folder.resolve("m"))) {
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(

@@ -1,7 +1,7 @@
 package io.skep.audit.record;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.record.RecordDelivery.Undelivered;
 import io.skep.entity.request.RequestDecider;
@@ -12,11 +12,11 @@ import io.skep.model.Decision;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The records of a node, with a leader that comes and goes. */
 final class RequestLogTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   private final List<RequestRecord> received = new CopyOnWriteArrayList<>();
   private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
@@ -64,7 +63,7 @@ final class RequestLogTest {
   private void deliver(RequestLog log) {
     away = null;
     log.resume();
-    log.awaitDelivery(SOON);
+    log.awaitDelivery(Wait.TIMEOUT);
   }
 
   @Test
@@ -90,7 +89,7 @@ final class RequestLogTest {
       for (int i = 0; i < 200; i++) {
         log.add(stop("c" + i, 204));
       }
-      await().atMost(SOON).until(() -> log.trouble().isPresent());
+      await().until(() -> log.trouble().isPresent());
       assertThat(log.trouble().orElseThrow()).contains("only counted", "no leader");
       deliver(log);
       RequestServed last = received.getLast().served();
@@ -105,11 +104,11 @@ final class RequestLogTest {
     away = RecordIntake.held();
     try (RequestLog log = log(RequestLog.MOST_BYTES)) {
       log.add(stop("a", 204));
-      log.awaitDelivery(SOON);
+      log.awaitDelivery(Wait.TIMEOUT);
       now = now.plusSeconds(3600);
       assertThat(log.trouble()).isEmpty();
       away = new Undelivered("no leader", false);
-      log.awaitDelivery(SOON);
+      log.awaitDelivery(Wait.TIMEOUT);
       assertThat(log.trouble()).isEmpty();
       now = now.plusSeconds(60);
       assertThat(log.trouble().orElseThrow()).contains("1 records", "no leader");
@@ -136,7 +135,7 @@ final class RequestLogTest {
       log.add(stop("old", 204));
       node = Optional.of(new NodeId("n2"));
       log.add(stop("new", 204));
-      log.awaitDelivery(SOON);
+      log.awaitDelivery(Wait.TIMEOUT);
       deliver(log);
       assertThat(received).containsExactly(stop("new", 204));
     }

@@ -1,5 +1,6 @@
 package io.skep.audit.replay;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.audit.history.EventHistory;
@@ -19,7 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,10 +61,10 @@ final class ReplayCheckTest {
         ReplayCheck check = new ReplayCheck(log, checkpoints, leader)) {
       int half = events.size() / 2;
       checkpoints.passed(viewAt(half), Instant.EPOCH);
-      Awaitility.await().until(() -> checkpoints.newest().index() == half);
+      await().until(() -> checkpoints.newest().index() == half);
       checkpoints.listen(check);
       checkpoints.passed(second, Instant.EPOCH);
-      Awaitility.await().until(() -> check.status().checks() == 1);
+      await().until(() -> check.status().checks() == 1);
       assertThat(check.status().events()).isEqualTo(second.index() - half);
       assertThat(checkpoints.newest().index())
           .isEqualTo(second.equals(viewAt((int) second.index())) ? second.index() : half);

@@ -1,5 +1,6 @@
 package io.skep.audit.trail;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -45,9 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -141,7 +140,7 @@ final class AuditTrailTest {
     lead(trail);
     awaitRows(150);
     long written = one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at");
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 150);
+    await().until(() -> progress() == 150);
     trail.follow();
     writeMany(100);
 
@@ -185,7 +184,7 @@ final class AuditTrailTest {
                 4789)),
         meta);
     lead(trail);
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 1);
+    await().until(() -> progress() == 1);
     trail.follow();
 
     commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
@@ -204,7 +203,7 @@ final class AuditTrailTest {
   void theTablesOfAnotherSwarmAreLeftAlone() {
     writeMany(2);
     lead(trail);
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
+    await().until(() -> progress() == 2);
     trail.follow();
 
     LiveView others = new LiveView();
@@ -229,7 +228,7 @@ final class AuditTrailTest {
     write("old", NOON.minus(Duration.ofMinutes(30)), Cause.command("r", "test"));
     AuditTrail limited = trail(Optional.of(Duration.ofHours(1)));
     lead(limited);
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
+    await().until(() -> progress() == 2);
     limited.follow();
     List<Row> rows = rows("SELECT name, TTL(summary) AS left FROM %s.audit_by_day");
     assertThat(rows).extracting(row -> row.getString("name")).containsExactly("old");
@@ -255,7 +254,7 @@ final class AuditTrailTest {
             ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
     AuditTrail before = trail(new TrailConfig(untouched.patient(), Optional.empty(), true));
     lead(before);
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 70);
+    await().until(() -> progress() == 70);
     before.follow();
 
     writeMany(5);
@@ -291,7 +290,7 @@ final class AuditTrailTest {
             view,
             InstantSource.fixed(NOON));
     lead(late);
-    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 3);
+    await().until(() -> progress() == 3);
     late.follow();
     assertThat(rows("SELECT log_index FROM %s.audit_by_day"))
         .extracting(row -> row.getLong("log_index"))
@@ -344,9 +343,8 @@ final class AuditTrailTest {
 
   /** Waits until the table has the events from 1 to this one, and no others. */
   private void awaitRows(int count) {
-    Awaitility.await()
-        .atMost(3, TimeUnit.MINUTES)
-        .ignoreExceptionsInstanceOf(DriverException.class)
+    await()
+        .ignoreException(DriverException.class)
         .untilAsserted(
             () ->
                 assertThat(rows("SELECT log_index FROM %s.audit_by_day WHERE day = '" + DAY + "'"))
@@ -355,10 +353,8 @@ final class AuditTrailTest {
   }
 
   private void awaitFound(String condition, int count) {
-    Awaitility.await()
-        .atMost(5, TimeUnit.MINUTES)
-        .pollInterval(Duration.ofSeconds(1))
-        .ignoreExceptionsInstanceOf(DriverException.class)
+    await()
+        .ignoreException(DriverException.class)
         .until(
             () -> rows("SELECT log_index FROM %s.audit_log WHERE " + condition).size(),
             found -> found == count);

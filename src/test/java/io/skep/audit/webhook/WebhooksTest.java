@@ -1,8 +1,8 @@
 package io.skep.audit.webhook;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.webhook.Receiver.Message;

@@ -1,7 +1,7 @@
 package io.skep.automation.runtime;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.automation.DigestAnswer;
@@ -15,8 +15,8 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.ImageTracking;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.state.LiveView;
+import io.skep.testbed.Wait;
 import io.skep.testdata.Specs;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 
 /** The actor of a loop waits for no source, and leaves nothing behind. */
 final class LoopActorTest {
-  private static final Duration SOON = Duration.ofSeconds(50);
   private static final String DIGEST = "sha256:" + "1".repeat(64);
 
   private final ActorTestKit kit =
@@ -71,11 +70,10 @@ final class LoopActorTest {
                   return new DigestAnswer.Found(DIGEST);
                 }));
     create("slow");
-    assertThat(hanging.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(hanging.await(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     create("odd");
     create("web");
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> {
               assertThat(troubles.get()).map(Trouble::service).contains("odd");
@@ -85,8 +83,8 @@ final class LoopActorTest {
     assertThat(commands.last().recorded().meta().principal())
         .isEqualTo(Principal.system("image-tracker"));
 
-    kit.stop(actor, SOON);
-    assertThat(interrupted.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    kit.stop(actor, Wait.TIMEOUT);
+    assertThat(interrupted.await(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(troubles.get()).isEmpty();
   }
 

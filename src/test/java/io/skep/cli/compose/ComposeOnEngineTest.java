@@ -1,13 +1,12 @@
 package io.skep.cli.compose;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.model.json.SpecJson;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
@@ -43,7 +42,6 @@ final class ComposeOnEngineTest {
       DockerCli docker = daemon.docker();
       docker.ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       Ran.of(
-              LocalDaemon.SOON,
               List.of(
                   "curl",
                   "-sS",
@@ -57,9 +55,7 @@ final class ComposeOnEngineTest {
                   "http://localhost/services/create"))
           .orThrow();
       String container =
-          await()
-              .atMost(LocalDaemon.SOON)
-              .until(() -> docker.ok("ps", "-qf", "name=shop_db"), id -> !id.isEmpty());
+          await().until(() -> docker.ok("ps", "-qf", "name=shop_db"), id -> !id.isEmpty());
 
       assertThat(
               docker.ok(

@@ -21,7 +21,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +235,6 @@ final class StackDeploySamenessTest {
     command.command().addAll(arguments);
     command.environment().clear();
     command.environment().putAll(user.variables);
-    return Ran.of(Duration.ofMinutes(1), command).orThrow();
+    return Ran.of(command).orThrow();
   }
 }

@@ -1,5 +1,7 @@
 package io.skep.daemon.manager;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.ManualClock;
 import io.skep.agent.PlainAgent;
@@ -35,11 +37,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -53,13 +53,8 @@ public final class SessionPeers {
   public static final ControlSettings CONTROL =
       new ControlSettings(
           Duration.ofSeconds(20), Duration.ofSeconds(5), Duration.ofMinutes(1), 1 << 20, 256);
-  public static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private SessionPeers() {}
-
-  public static <T> T await(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
-  }
 
   /** A manager: its session server, its control port and, while it leads, its orchestrator. */
   public static final class Manager implements AutoCloseable {

@@ -1,7 +1,7 @@
 package io.skep.daemon.peers;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.ca.Credentials;
 import io.skep.membership.Gossip;
@@ -46,7 +46,7 @@ final class NodeGossipTest {
                         new GossipSettings(SECOND, LONG, LONG, LONG));
               });
 
-      await().atMost(LONG).untilAsserted(() -> assertThat(gossip.reachable()).containsOnly(self));
+      await().untilAsserted(() -> assertThat(gossip.reachable()).containsOnly(self));
     }
   }
 }

@@ -77,7 +77,7 @@ final class Host implements AutoCloseable {
     String last = command.substring(command.lastIndexOf(' ') + 1);
     Matcher join = JOIN.matcher(command);
     if (command.startsWith("mv ")) {
-      return Ran.of(LocalDaemon.SOON, List.of(command.split(" "))).orThrow();
+      return Ran.of(List.of(command.split(" "))).orThrow();
     } else if (command.startsWith("skep restore ")) {
       String[] arguments = command.substring("skep ".length()).split(" ");
       return LocalDaemon.run(DaemonMain.commandLine(), arguments).orThrow();

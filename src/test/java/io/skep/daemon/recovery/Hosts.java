@@ -1,8 +1,8 @@
 package io.skep.daemon.recovery;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
@@ -10,7 +10,6 @@ import io.skep.ca.Credentials;
 import io.skep.ca.NodeCertificate;
 import io.skep.ca.RootCa;
 import io.skep.node.NodeKeys;
-import io.skep.testbed.LocalDaemon;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.core.ThrowingRunnable;
 
 /** The machines of a swarm whose root key the test knows, so that it can age their certificates. */
 final class Hosts implements AutoCloseable {
@@ -89,10 +87,6 @@ final class Hosts implements AutoCloseable {
   /** Runs a command that must fail, and returns its error. */
   static String refusal(Host host, String command) {
     return catchThrowable(() -> host.run(command)).getMessage().replace("\\\"", "\"");
-  }
-
-  static void eventually(ThrowingRunnable assertion) {
-    await().atMost(LocalDaemon.SOON).pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
   }
 
   static void awaitState(Host manager, String node, String state) {

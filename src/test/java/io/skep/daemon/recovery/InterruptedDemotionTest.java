@@ -1,10 +1,9 @@
 package io.skep.daemon.recovery;
 
 import static io.skep.daemon.recovery.Hosts.assertWorks;
-import static io.skep.daemon.recovery.Hosts.eventually;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +19,7 @@ final class InterruptedDemotionTest {
       "cp -a \"$1\" \"$1.copy\" && cd \"$1\" && find . -name 'log_inprogress*' -exec ln -f {} \"$1.copy/{}\" ';'";
 
   private static void shell(String script, Host host) {
-    Ran.of(LocalDaemon.SOON, List.of("sh", "-c", script, "sh", host.data.toString())).orThrow();
+    Ran.of(List.of("sh", "-c", script, "sh", host.data.toString())).orThrow();
   }
 
   @Test

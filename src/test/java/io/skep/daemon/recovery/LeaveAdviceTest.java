@@ -1,8 +1,8 @@
 package io.skep.daemon.recovery;
 
 import static io.skep.daemon.recovery.Hosts.assertWorks;
-import static io.skep.daemon.recovery.Hosts.eventually;
 import static io.skep.testbed.Advice.command;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.FreePorts;

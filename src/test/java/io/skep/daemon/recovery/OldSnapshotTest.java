@@ -2,11 +2,10 @@ package io.skep.daemon.recovery;
 
 import static io.skep.daemon.recovery.Hosts.assertWorks;
 import static io.skep.daemon.recovery.Hosts.awaitState;
-import static io.skep.daemon.recovery.Hosts.eventually;
 import static io.skep.testbed.Advice.command;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,8 +33,7 @@ final class OldSnapshotTest {
   private static void copy(Host host, String from, String to) {
     host.close();
     String script = "rm -rf \"$2\" && cp -a \"$1\" \"$2\"";
-    Ran.of(LocalDaemon.SOON, List.of("sh", "-c", script, "sh", host.data + from, host.data + to))
-        .orThrow();
+    Ran.of(List.of("sh", "-c", script, "sh", host.data + from, host.data + to)).orThrow();
     host.start();
   }
 

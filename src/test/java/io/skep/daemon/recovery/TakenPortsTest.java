@@ -1,7 +1,7 @@
 package io.skep.daemon.recovery;
 
 import static io.skep.daemon.recovery.Hosts.assertWorks;
-import static io.skep.daemon.recovery.Hosts.eventually;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.node.SwarmState;

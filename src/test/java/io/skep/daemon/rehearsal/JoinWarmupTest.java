@@ -1,7 +1,7 @@
 package io.skep.daemon.rehearsal;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -46,15 +46,14 @@ final class JoinWarmupTest {
     try (LocalDaemon manager = new LocalDaemon(folder.resolve("m"))) {
       String address = manager.init();
       try (LocalDaemon worker = new LocalDaemon(folder.resolve("w"), "skep.practice-writes = 1")) {
-        await().atMost(LocalDaemon.SOON).until(() -> log.list.size() >= lines);
+        await().until(() -> log.list.size() >= lines);
         assertThat(folder.resolve("w/swarm")).doesNotExist();
 
         worker.join(manager, address, "Worker");
 
-        await().atMost(LocalDaemon.SOON).until(() -> log.list.size() == 2);
+        await().until(() -> log.list.size() == 2);
         assertThat(log.list.getLast().getFormattedMessage()).isEqualTo("the warm-up has ended");
         await()
-            .atMost(LocalDaemon.SOON)
             .untilAsserted(
                 () ->
                     assertThat(manager.get("/nodes").findValuesAsText("State"))

@@ -1,7 +1,7 @@
 package io.skep.daemon.settings;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -36,7 +36,6 @@ final class RangeTest {
     Path data = Kept.all().findFirst().orElseThrow().data(folder);
     try (LocalDaemon daemon = new LocalDaemon(data, lines.toArray(String[]::new))) {
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(daemon.skep("api", "GET", "/skep/v1/metrics").out())

@@ -1,15 +1,14 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiRequest;
-import io.skep.daemon.manager.SessionPeers;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +33,7 @@ final class AbandonedRebalancingTest {
       var response =
           follower.abandon(HttpRequest.POST(PATH).withEntity(ContentTypes.APPLICATION_JSON, "{}"));
 
-      Awaitility.await()
-          .atMost(SessionPeers.PATIENCE)
+      await()
           .until(
               () ->
                   leader
@@ -45,8 +43,7 @@ final class AbandonedRebalancingTest {
                       .getAsBoolean());
       assertThat(waitedFor.clientLeft().getAsBoolean()).isFalse();
       busy.complete("");
-      assertThat(SessionPeers.await(response.toCompletableFuture()).status().intValue())
-          .isEqualTo(400);
+      assertThat(await(response.toCompletableFuture()).status().intValue()).isEqualTo(400);
     } finally {
       busy.complete("");
     }

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,12 +9,10 @@ import io.skep.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +46,7 @@ final class CheckpointStartTest {
           List.of("/services", "/services?asOf=" + half, "/secrets?asOf=" + half, "/swarm");
       Map<String, JsonNode> before = answers(manager, paths);
       assertThat(before.get("/services")).hasSize(SERVICES);
-      Awaitility.await().until(() -> !views(data).isEmpty());
+      await().until(() -> !views(data).isEmpty());
 
       manager.restart();
       assertThat(answers(manager, paths)).isEqualTo(before);
@@ -68,8 +67,7 @@ final class CheckpointStartTest {
     try (SwarmMember first = SwarmMember.founder(folder.resolve("first"), Settings.load(settings));
         SwarmMember second = first.joinedBy(folder.resolve("second"), "Manager")) {
       AtomicInteger configs = new AtomicInteger();
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(3))
+      await()
           .until(
               () -> {
                 first.post(

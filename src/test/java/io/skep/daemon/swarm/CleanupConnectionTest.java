@@ -1,14 +1,13 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.record.RequestLog;
 import io.skep.model.image.LocalImage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a worker hears from three managers about its images, which are named by letters. */
 @Tag("integration")
 final class CleanupConnectionTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final List<LocalImage> IMAGES =
       Stream.of("a", "b", "c", "d", "j", "x")
           .map(id -> new LocalImage(id, List.of(), List.of("app@" + digest(id)), ""))
@@ -43,7 +41,7 @@ final class CleanupConnectionTest {
     running.add(first);
     for (String name : List.of("m2", "m3")) {
       running.add(first.joinedBy(folder.resolve(name), "Manager"));
-      await().atMost(SOON).until(() -> running.getLast().state().member());
+      await().until(() -> running.getLast().state().member());
     }
     SwarmMember worker = first.joinedBy(folder.resolve("w"), "Worker");
     running.add(worker);
@@ -74,7 +72,6 @@ final class CleanupConnectionTest {
     running.removeFirst().close();
     assertThat(
             await()
-                .atMost(SOON)
                 .ignoreException(IOException.class)
                 .until(() -> swarm.needed(IMAGES, 3), _ -> true))
         .containsOnly("b", "c", "d");
@@ -88,8 +85,6 @@ final class CleanupConnectionTest {
 
   private static void update(SwarmMember manager, String image, int tag) {
     await()
-        .atMost(SOON)
-        .pollDelay(Duration.ZERO)
         .untilAsserted(
             () ->
                 manager.post(

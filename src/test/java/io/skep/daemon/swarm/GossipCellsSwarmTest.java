@@ -1,14 +1,13 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.dispatcher.GossipCells;
 import io.skep.model.NodeId;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** More real nodes than one cell takes, each with its own gossip, in one JVM. */
 @Tag("integration")
 final class GossipCellsSwarmTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /** Waits until each node reaches the nodes of its cell, and no others. */
   private static void awaitCells(SwarmMember leader, List<SwarmMember> workers) {
@@ -33,8 +31,6 @@ final class GossipCellsSwarmTest {
     for (List<SwarmMember> cell : cells) {
       List<NodeId> ids = cell.stream().map(each -> each.state().nodeId()).toList();
       await()
-          .atMost(PATIENCE)
-          .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () ->
                   cell.forEach(
@@ -65,7 +61,6 @@ final class GossipCellsSwarmTest {
       workers.add(leader.joinedBy(folder.resolve("late"), "Worker"));
       awaitCells(leader, workers);
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () ->
                   assertThat(leader.membership().gossip().missing(view.current()))

@@ -1,5 +1,7 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +11,8 @@ import io.skep.state.LiveView;
 import io.skep.transport.CertificatePolicy;
 import io.skep.transport.ControlClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +51,7 @@ final class LaggingViewTest {
 
   private static CertificatePolicy policy(SwarmMember manager, SwarmMember asking) {
     ControlClient client = asking.membership().context().client();
-    return SessionPeers.await(
+    return await(
         client.get(
             ControlClient.address(manager.state().advertised()),
             "/control/v1/certificate",
@@ -68,9 +67,5 @@ final class LaggingViewTest {
       eventually(() -> assertThat(agent.heard).anyMatch(said -> said.term() > 0));
       return agent.heard.stream().filter(said -> said.term() > 0).findFirst().orElseThrow();
     }
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(assertion);
   }
 }

@@ -7,7 +7,7 @@ import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.ProofVerifier;
 import io.skep.audit.proof.SignedNote;
-import io.skep.daemon.manager.SessionPeers;
+import io.skep.testbed.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +20,7 @@ final class ManagersTreeTest {
   @TempDir private Path folder;
 
   private static SignedTree tree(SwarmMember manager) throws InterruptedException {
-    return manager.manager().tree().signed(SessionPeers.PATIENCE);
+    return manager.manager().tree().signed(Wait.TIMEOUT);
   }
 
   private static Checkpoint checkpoint(SignedTree tree) {

@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -27,7 +27,6 @@ final class MovedManagerTest {
       worker.join(manager, address, "Worker");
       manager.skep("move", "127.0.0.9").orThrow();
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () -> assertThat(worker.skep("health").out()).contains("skep move --manager"));
       for (String bad : List.of("a b", "a:0", "a:65536", "http://a", "")) {
@@ -39,7 +38,6 @@ final class MovedManagerTest {
     try (LocalDaemon worker = new LocalDaemon(folder.resolve("worker"));
         LocalDaemon manager = new LocalDaemon(folder.resolve("manager"))) {
       await()
-          .atMost(LocalDaemon.SOON)
           .ignoreExceptions()
           .untilAsserted(
               () -> {

@@ -1,18 +1,16 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.webhook.Receiver;
-import io.skep.daemon.manager.SessionPeers;
 import io.skep.entity.subscription.SubscriptionEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +30,7 @@ final class SubscriptionsTest {
       subscribe(only, receiver);
       only.post(SUBSCRIPTIONS, "{\"name\":\"reader\",\"types\":[\"config\"]}");
       List<Long> written = configs(only, "a", 40);
-      await(() -> assertThat(receiver.taken()).isEqualTo(written));
+      eventually(() -> assertThat(receiver.taken()).isEqualTo(written));
       for (long index : written) {
         only.post(SUBSCRIPTIONS + "/reader/ack?index=" + index, "");
       }
@@ -42,7 +40,7 @@ final class SubscriptionsTest {
       only.restart();
       assertThat(cursor(only, "reader")).isEqualTo(written.getLast());
       List<Long> later = configs(only, "b", 5);
-      await(() -> assertThat(receiver.taken()).endsWith(later.toArray(Long[]::new)));
+      eventually(() -> assertThat(receiver.taken()).endsWith(later.toArray(Long[]::new)));
 
       assertThat(receiver.taken())
           .containsExactlyElementsOf(Stream.of(written, later).flatMap(List::stream).toList());
@@ -58,13 +56,13 @@ final class SubscriptionsTest {
         SwarmMember third = first.joinedBy(folder.resolve("third"), "Manager")) {
       subscribe(second, receiver);
       List<Long> written = new ArrayList<>(configs(third, "a", 10));
-      await(() -> assertThat(receiver.taken()).isEqualTo(written));
+      eventually(() -> assertThat(receiver.taken()).isEqualTo(written));
       assertThat(cursor(third, "ci")).isEqualTo(written.getLast());
 
       SwarmMember leader = leader(first, second, third);
       leader.manager().handOver();
       written.addAll(configs(third, "b", 10));
-      await(() -> assertThat(receiver.taken()).endsWith(written.getLast()));
+      eventually(() -> assertThat(receiver.taken()).endsWith(written.getLast()));
 
       assertThat(leader.manager().system().leads()).isFalse();
       assertThat(receiver.taken().stream().distinct()).isEqualTo(written);
@@ -74,7 +72,7 @@ final class SubscriptionsTest {
 
   private static SwarmMember leader(SwarmMember... members) {
     List<SwarmMember> leaders = new ArrayList<>();
-    await(
+    eventually(
         () -> {
           leaders.clear();
           Stream.of(members).filter(each -> each.manager().system().leads()).forEach(leaders::add);
@@ -111,9 +109,5 @@ final class SubscriptionsTest {
     return member.manager().history().after(0, 10_000).stream()
         .filter(event -> event.recorded().event() instanceof SubscriptionEvent)
         .count();
-  }
-
-  private static void await(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(SessionPeers.PATIENCE).untilAsserted(assertion);
   }
 }

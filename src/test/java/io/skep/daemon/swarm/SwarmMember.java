@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,7 +19,6 @@ import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.ca.CertificateAuthority;
 import io.skep.daemon.Daemon;
-import io.skep.daemon.manager.SessionPeers;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
@@ -29,6 +29,7 @@ import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.state.Versioned;
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,7 +48,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.awaitility.Awaitility;
 
 /** A node of a swarm in this JVM, with all its ports and an engine in memory. */
 public final class SwarmMember implements AutoCloseable {
@@ -99,7 +99,7 @@ public final class SwarmMember implements AutoCloseable {
   /** Starts a manager with its data on disk and other settings; returns once it leads. */
   public static SwarmMember back(Path folder, Settings settings) {
     SwarmMember manager = started(folder, settings);
-    manager.manager().system().awaitLed(SessionPeers.PATIENCE);
+    manager.manager().system().awaitLed(Wait.TIMEOUT);
     return manager;
   }
 
@@ -121,9 +121,7 @@ public final class SwarmMember implements AutoCloseable {
     // A join continues in the background if it takes longer than the client waits.
     next.send(
         HttpRequest.POST(API + "/swarm/join").withEntity(ContentTypes.APPLICATION_JSON, join));
-    Awaitility.await(role + " to join")
-        .atMost(SessionPeers.PATIENCE)
-        .until(() -> next.host.membership().isPresent());
+    await(role + " to join").until(() -> next.host.membership().isPresent());
     return next;
   }
 
@@ -178,9 +176,7 @@ public final class SwarmMember implements AutoCloseable {
   void restart() {
     host.close();
     begin();
-    Awaitility.await("to lead or to follow")
-        .atMost(SessionPeers.PATIENCE)
-        .until(() -> manager().system().isSettled());
+    await("to lead or to follow").until(() -> manager().system().isSettled());
   }
 
   SwarmHost host() {
@@ -223,17 +219,13 @@ public final class SwarmMember implements AutoCloseable {
     ObjectNode spec = (ObjectNode) swarm.get("Spec");
     ((ObjectNode) spec.get("CAConfig")).put("ForceRotate", 1);
     post("/swarm/update?version=" + swarm.at("/Version/Index").asLong(), spec.toString());
-    Awaitility.await()
-        .atMost(SessionPeers.PATIENCE)
-        .until(() -> !before.equals(root()) && cluster().rotation() == null);
+    await().until(() -> !before.equals(root()) && cluster().rotation() == null);
   }
 
   /** Waits until this manager's view holds everything committed so far. */
   public void catchUp() {
     HttpRequest read = HttpRequest.GET(API + "/nodes");
-    Awaitility.await("an answer of " + state().nodeId())
-        .atMost(SessionPeers.PATIENCE)
-        .until(() -> send(read).status().isSuccess());
+    await("an answer of " + state().nodeId()).until(() -> send(read).status().isSuccess());
   }
 
   public JsonNode get(String path) {
@@ -260,11 +252,11 @@ public final class SwarmMember implements AutoCloseable {
   }
 
   private HttpResponse send(HttpRequest request) {
-    return SessionPeers.await(api.handle(request, Principal.user("root", 0)).toCompletableFuture());
+    return await(api.handle(request, Principal.user("root", 0)).toCompletableFuture());
   }
 
   private String text(HttpResponse answer) {
-    return SessionPeers.await(answer.entity().toStrict(60_000, actors)).getData().utf8String();
+    return await(answer.entity().toStrict(60_000, actors)).getData().utf8String();
   }
 
   @Override
@@ -275,7 +267,7 @@ public final class SwarmMember implements AutoCloseable {
 
   private void release() {
     actors.terminate();
-    SessionPeers.await(actors.getWhenTerminated());
+    await(actors.getWhenTerminated());
     try {
       data.close();
     } catch (IOException e) {

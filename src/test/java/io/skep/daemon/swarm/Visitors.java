@@ -1,5 +1,7 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.Credentials;
@@ -59,7 +61,7 @@ public final class Visitors {
 
   private Credentials join(String role) {
     JoinedNode joinedNode =
-        SessionPeers.await(
+        await(
             new JoinClient(swarm.actors, SessionPeers.CONTROL)
                 .start(
                     new JoinClient.Applicant(

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.ca.Credentials;
@@ -14,7 +15,6 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,9 +122,7 @@ public final class WallTest {
     Map<String, String> expected = Wall.rows(WORKERS_WALL);
     try (SwarmMember worker = swarm.joinedBy(folder.resolve("worker"), "Worker")) {
       Wall wall = new Wall(worker, who);
-      Awaitility.await()
-          .atMost(SessionPeers.PATIENCE)
-          .untilAsserted(() -> assertThat(wall.tried(Map.of())).isEqualTo(expected));
+      await().untilAsserted(() -> assertThat(wall.tried(Map.of())).isEqualTo(expected));
     }
   }
 
@@ -155,7 +153,7 @@ public final class WallTest {
             peer -> true,
             SessionPeers.CONTROL);
     HttpResponse answer =
-        SessionPeers.await(
+        await(
             client.send(
                 ControlClient.address(swarm.state().advertised()),
                 HttpRequest.POST("/control/v1/api/v1.41/configs/create")

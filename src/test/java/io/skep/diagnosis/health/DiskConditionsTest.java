@@ -7,7 +7,6 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +44,7 @@ final class DiskConditionsTest {
 
   @Test
   void inodesAreCountedAsStatDoes() {
-    String total =
-        Ran.of(Duration.ofMinutes(1), List.of("stat", "-f", "-c", "%c", "/dev/shm")).orThrow();
+    String total = Ran.of(List.of("stat", "-f", "-c", "%c", "/dev/shm")).orThrow();
 
     Inodes inodes = Inodes.of(Path.of("/dev/shm")).orElseThrow();
 

@@ -1,5 +1,6 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,9 +78,7 @@ final class CassandraAccessTest {
     var keyspace = CassandraSettings.keyspace();
     try (var manager = new TestManager(server, keyspace, "m1", access)) {
       manager.won(1);
-      Awaitility.await()
-          .atMost(120, TimeUnit.SECONDS)
-          .until(() -> manager.journal().unavailable().isPresent());
+      await().until(() -> manager.journal().unavailable().isPresent());
       assertThat(manager.journal().unavailable().map(JournalUnavailableException::getMessage))
           .get()
           .asString()

@@ -1,5 +1,7 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
+
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
@@ -21,14 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 
 /**
  * Real Cassandra nodes that form a cluster, each a {@link CassandraServer}. It needs no test around
  * it, so benchmarks can use it too. The caller must close it.
  */
 public final class CassandraCluster implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /** What the nodes ask of a client. */
   public enum Access {
@@ -104,9 +104,7 @@ public final class CassandraCluster implements AutoCloseable {
     nodes.stream().filter(CassandraServer::isAlive).forEach(CassandraServer::resume);
     nodes.stream().filter(node -> !node.isAlive()).forEach(CassandraServer::launch);
     nodes.forEach(CassandraServer::awaitListening);
-    Awaitility.await("all Cassandra nodes to see each other")
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
+    await("all Cassandra nodes to see each other")
         .until(() -> IntStream.range(0, nodes.size()).allMatch(this::seesAll));
   }
 
@@ -144,11 +142,8 @@ public final class CassandraCluster implements AutoCloseable {
     // The superuser is created a moment after the nodes listen.
     Runnable work =
         () ->
-            Awaitility.await("Cassandra to execute " + List.of(statements))
-                .atMost(LIMIT)
-                .pollInSameThread()
-                .pollInterval(Duration.ofSeconds(1))
-                .ignoreExceptionsInstanceOf(DriverException.class)
+            await("Cassandra to execute " + List.of(statements))
+                .ignoreException(DriverException.class)
                 .until(attempt);
     CompletableFuture.runAsync(work, nearby()).join();
   }

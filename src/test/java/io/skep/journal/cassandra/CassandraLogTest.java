@@ -1,16 +1,16 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
+import io.skep.testbed.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ final class CassandraLogTest {
         offered.add(manager.offer("a", number, "a-" + number));
         offered.add(manager.offer("b", number, "b-" + number));
       }
-      offered.forEach(one -> one.orTimeout(60, TimeUnit.SECONDS).join());
+      offered.forEach(one -> Wait.await(one));
       assertThat(manager.log().lastIndex()).isEqualTo(1_201);
       var events = whole(manager);
       assertThat(events.stream().map(StoredEvent::index).toList())
@@ -55,7 +55,7 @@ final class CassandraLogTest {
       leader.write("a", 1, "one");
       leader.write("a", 2, "two", "three");
       leader.write("b", 1, "four");
-      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> seen.size() == 5);
+      await().until(() -> seen.size() == 5);
       assertThat(seen).containsExactlyElementsOf(leader.texts()).endsWith("5 four");
     }
   }

@@ -1,14 +1,15 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
+import io.skep.testbed.Wait;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,9 +99,7 @@ final class CassandraOutageTest {
     server.kill();
     try (var manager = new TestManager(server, keyspace, "m1")) {
       manager.won(1);
-      Awaitility.await()
-          .atMost(120, TimeUnit.SECONDS)
-          .until(() -> manager.journal().unavailable().isPresent());
+      await().until(() -> manager.journal().unavailable().isPresent());
       assertUnavailable(manager.offer("a", 1, "too early"));
       server.start();
       manager.elected(1);
@@ -119,14 +118,12 @@ final class CassandraOutageTest {
     var nobody =
         ConfigFactory.parseString("skep.cassandra.contact-points = [\"nobody.invalid:9042\"]");
     try (var manager = new TestManager(server, keyspace, "m1", nobody)) {
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> manager.notConnected().startsWith("nobody.invalid"));
+      await().until(() -> manager.notConnected().startsWith("nobody.invalid"));
     }
   }
 
   private static void assertUnavailable(CompletableFuture<Void> write) {
-    assertThatThrownBy(() -> write.orTimeout(120, TimeUnit.SECONDS).join())
+    assertThatThrownBy(() -> Wait.await(write))
         .cause()
         .isInstanceOfSatisfying(
             JournalUnavailableException.class,
@@ -137,8 +134,7 @@ final class CassandraOutageTest {
   }
 
   private static void awaitAvailable(TestManager manager) {
-    Awaitility.await()
-        .atMost(120, TimeUnit.SECONDS)
+    await()
         .until(() -> manager.journal().unavailable().isEmpty() && manager.journal().led().isDone());
   }
 }

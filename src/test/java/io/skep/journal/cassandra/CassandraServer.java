@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.Ran;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
@@ -152,9 +152,7 @@ public final class CassandraServer implements AutoCloseable {
   }
 
   void awaitListening() {
-    Awaitility.await()
-        .alias("Cassandra starts: " + home.resolve("server.log"))
-        .atMost(START)
+    Wait.await("the start of Cassandra: " + home.resolve("server.log"))
         .failFast(() -> assertThat(isAlive()).withFailMessage(this::log).isTrue())
         .until(this::listens);
   }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,7 +18,6 @@ final class ClusterSecrets implements AutoCloseable {
   static final String ROLE = "skep";
 
   static final String PASSWORD = "not-a-secret";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final Path folder;
 
@@ -84,7 +82,7 @@ final class ClusterSecrets implements AutoCloseable {
 
   @Override
   public void close() {
-    Ran.of(LIMIT, List.of("rm", "-rf", folder.toString())).orThrow();
+    Ran.of(List.of("rm", "-rf", folder.toString())).orThrow();
   }
 
   private Path login() {
@@ -101,6 +99,6 @@ final class ClusterSecrets implements AutoCloseable {
     command.addAll(List.of(arguments));
     command.addAll(List.of("-alias", "node", "-J-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
-    return Ran.of(LIMIT, command).orThrow();
+    return Ran.of(command).orThrow();
   }
 }

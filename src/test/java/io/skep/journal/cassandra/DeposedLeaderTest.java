@@ -1,9 +1,11 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.journal.WriteFencedException;
+import io.skep.testbed.Wait;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -11,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,10 +32,8 @@ final class DeposedLeaderTest {
       other.elected(2);
       var late = old.offer("a", 2, "too late");
       var late2 = old.offer("b", 1, "too late");
-      assertThatThrownBy(() -> late.orTimeout(60, TimeUnit.SECONDS).join())
-          .hasCauseInstanceOf(WriteFencedException.class);
-      assertThatThrownBy(() -> late2.orTimeout(60, TimeUnit.SECONDS).join())
-          .hasCauseInstanceOf(WriteFencedException.class);
+      assertThatThrownBy(() -> Wait.await(late)).hasCauseInstanceOf(WriteFencedException.class);
+      assertThatThrownBy(() -> Wait.await(late2)).hasCauseInstanceOf(WriteFencedException.class);
       assertThat(old.journal().leadership().isReady()).isFalse();
 
       other.write("a", 2, "of the new leader");
@@ -67,7 +66,7 @@ final class DeposedLeaderTest {
       manager.deposed();
       var late = held(manager);
       manager.elected(2);
-      assertThatThrownBy(() -> late.done().orTimeout(60, TimeUnit.SECONDS).join())
+      assertThatThrownBy(() -> Wait.await(late.done()))
           .hasCauseInstanceOf(WriteFencedException.class);
       manager.write("a", 2, "two");
       assertThat(manager.payloadsOf("a")).isEqualTo(List.of("one", "two"));
@@ -121,11 +120,9 @@ final class DeposedLeaderTest {
       for (int number = 1; number <= 3_000; number++) {
         offered.add(old.offer("e" + number, 1, "e" + number));
       }
-      offered.getFirst().orTimeout(60, TimeUnit.SECONDS).join();
+      Wait.await(offered.getFirst());
       other.elected(2);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> offered.stream().allMatch(CompletableFuture::isDone));
+      await().until(() -> offered.stream().allMatch(CompletableFuture::isDone));
       var log = other.texts();
       for (int number = 1; number <= 3_000; number++) {
         var entity = "e" + number;
@@ -158,9 +155,7 @@ final class DeposedLeaderTest {
     }
     try (var stranger = new TestManager(server, keyspace, "stranger", new PlainCipher(2))) {
       stranger.won(9);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> stranger.journal().unavailable().isPresent());
+      await().until(() -> stranger.journal().unavailable().isPresent());
       assertThat(stranger.journal().unavailable().orElseThrow())
           .hasMessageContaining("another swarm");
     }

@@ -1,13 +1,12 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +43,7 @@ final class KeyspaceTest {
   }
 
   private static String refusal(TestManager manager) {
-    return Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
+    return await()
         .until(
             () ->
                 manager

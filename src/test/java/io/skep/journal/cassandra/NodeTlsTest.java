@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.internal.core.metadata.DefaultEndPoint;
-import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -77,7 +76,7 @@ final class NodeTlsTest {
     keytool.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     keytool.addAll(List.of("-genkeypair -keyalg EC -alias node -dname CN=node".split(" ")));
     keytool.addAll(List.of("-ext", "SAN=" + name, "-keystore", "" + file, "-storepass", PASSWORD));
-    Ran.of(LocalDaemon.SOON, keytool).orThrow();
+    Ran.of(keytool).orThrow();
     KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
     String encoded =
         Base64.getMimeEncoder().encodeToString(store.getCertificate("node").getEncoded());

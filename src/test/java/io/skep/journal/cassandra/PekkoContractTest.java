@@ -1,15 +1,15 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.CapabilityFlag;
 import org.apache.pekko.persistence.japi.journal.JavaJournalSpec;
 import org.apache.pekko.persistence.japi.snapshot.JavaSnapshotStoreSpec;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -71,9 +71,7 @@ final class PekkoContractTest {
    */
   private static void awaitJournal(ActorSystem system) {
     var journal = CassandraJournalExtension.get(system).journal();
-    Awaitility.await()
-        .atMost(2, TimeUnit.MINUTES)
-        .until(() -> journal.led().isDone() && !journal.led().isCompletedExceptionally());
+    await().until(() -> journal.led().isDone() && !journal.led().isCompletedExceptionally());
   }
 
   /** The result of one test of the contract. */

@@ -1,25 +1,25 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.EventLog;
 import io.skep.journal.EventLogContract;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.StoredEvent;
+import io.skep.testbed.Wait;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.awaitility.Awaitility;
 
 /** A manager with a journal for texts in Cassandra, whose elections the test controls. */
 final class TestManager implements EventLogContract.Journal {
-  private static final long LIMIT_SECONDS = 60;
 
   private final ActorSystem system;
   private final FakeElections elections = new FakeElections();
@@ -75,9 +75,7 @@ final class TestManager implements EventLogContract.Journal {
   /** Notifies this manager of its election, and waits until it leads. */
   TestManager elected(long term) {
     elections.won(term);
-    Awaitility.await()
-        .alias("leads after the election of term " + term)
-        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
+    await("the lead in term " + term)
         .until(() -> journal.led().isDone() && !journal.led().isCompletedExceptionally());
     return this;
   }
@@ -106,7 +104,7 @@ final class TestManager implements EventLogContract.Journal {
   }
 
   void write(String entity, long number, String... texts) {
-    offer(entity, number, texts).orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+    Wait.await(offer(entity, number, texts));
   }
 
   @Override
@@ -139,8 +137,7 @@ final class TestManager implements EventLogContract.Journal {
 
   /** Waits until this manager refuses writes because of lost events, and returns its words. */
   String awaitLoss() {
-    return Awaitility.await()
-        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
+    return await()
         .until(
             () -> journal.unavailable().map(Throwable::getMessage).orElse(""),
             words -> words.contains("has lost"));
@@ -148,15 +145,11 @@ final class TestManager implements EventLogContract.Journal {
 
   /** Waits until this manager takes writes. */
   void awaitWell() {
-    Awaitility.await()
-        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> journal.unavailable().isEmpty() && journal.leadership().isReady());
+    await().until(() -> journal.unavailable().isEmpty() && journal.leadership().isReady());
   }
 
   void awaitIndex(long index) {
-    Awaitility.await()
-        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> log().lastIndex() >= index);
+    await().until(() -> log().lastIndex() >= index);
   }
 
   @Override
@@ -164,8 +157,6 @@ final class TestManager implements EventLogContract.Journal {
     journal.close();
     elections.close();
     system.terminate();
-    Awaitility.await()
-        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> system.getWhenTerminated().toCompletableFuture().isDone());
+    await().until(() -> system.getWhenTerminated().toCompletableFuture().isDone());
   }
 }

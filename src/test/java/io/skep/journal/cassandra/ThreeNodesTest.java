@@ -1,14 +1,13 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.cassandra.CassandraCluster.Access;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ThreeNodesTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int WRITES = 100;
   private static final String KEYSPACE = CassandraSettings.keyspace();
   private static CassandraCluster cluster;
@@ -72,8 +70,7 @@ final class ThreeNodesTest {
         var strict = manager("require-sync = on")) {
       var words = last.contactPoint() + " acknowledges writes up to 10000ms before";
       awaitRisks(lenient, risks -> assertThat(risks).singleElement().asString().contains(words));
-      Awaitility.await()
-          .atMost(LIMIT)
+      await()
           .untilAsserted(() -> assertThat(strict.notConnected()).contains("require-sync", words));
       last.syncCommitLog("batch");
       writeBeside("dead", last::kill);
@@ -141,9 +138,7 @@ final class ThreeNodesTest {
   }
 
   private static void awaitRisks(TestManager manager, Consumer<List<String>> check) {
-    Awaitility.await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofSeconds(1))
+    await()
         .untilAsserted(
             () ->
                 assertThat(manager.journal().cluster().look())

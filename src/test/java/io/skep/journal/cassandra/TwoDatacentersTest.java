@@ -1,15 +1,14 @@
 package io.skep.journal.cassandra;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.cassandra.CassandraCluster.Access;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class TwoDatacentersTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static CassandraCluster cluster;
   private static CassandraServer west;
 
@@ -97,13 +95,12 @@ final class TwoDatacentersTest {
     assertThatThrownBy(() -> manager.write("in-doubt", 1, "without a majority"))
         .hasCauseInstanceOf(JournalUnavailableException.class);
     cluster.heal();
-    Awaitility.await().atMost(LIMIT).until(() -> manager.journal().unavailable().isEmpty());
+    await().until(() -> manager.journal().unavailable().isEmpty());
     manager.write("after", 1, "with both again");
   }
 
   private static String risks(TestManager manager) {
-    return Awaitility.await()
-        .atMost(LIMIT)
+    return await()
         .until(() -> manager.journal().cluster().look(), risks -> risks.isPresent())
         .toString();
   }

@@ -1,9 +1,9 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
+
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,8 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 final class CommitNotifierTest {
-  /** A third of the interval between two heartbeats in this group. */
-  private static final Duration SOON = Duration.ofSeconds(30);
 
   @Test
   void theLastWriteIsSeenLongBeforeTheNextHeartbeat(@TempDir Path dir) throws IOException {
@@ -23,8 +21,7 @@ final class CommitNotifierTest {
       for (int number = 1; number <= 5; number++) {
         managers.writeAll("a", number, number);
         long last = managers.leader().log().lastIndex();
-        Awaitility.await()
-            .atMost(SOON)
+        await()
             .until(
                 () ->
                     managers.names().stream()

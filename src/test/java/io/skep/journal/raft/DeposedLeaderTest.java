@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,21 +47,19 @@ final class DeposedLeaderTest {
     managers.writeAll("a", 1, 5);
     managers.cutOff("m1");
     var lost = TestManagers.offer(deposed, "a", 6, "never");
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !deposed.leadership().isReady());
+    await().until(() -> !deposed.leadership().isReady());
     assertThat(managers.leaderName()).isNotEqualTo("m1");
     managers.writeAll("a", 6, 7);
     assertThat(lost).isNotDone();
     assertThat(deposed.managers().hasQuorum()).isFalse();
     managers.heal();
-    assertThatThrownBy(() -> TestManagers.await(lost))
-        .hasRootCauseInstanceOf(WriteFencedException.class);
+    assertThatThrownBy(() -> await(lost)).hasRootCauseInstanceOf(WriteFencedException.class);
     managers.awaitSame();
     for (var name : managers.names()) {
       assertThat(TestManagers.payloadsOf(managers.get(name), "a"))
           .containsExactly("a-1", "a-2", "a-3", "a-4", "a-5", "a-6", "a-7");
     }
-    assertThatThrownBy(
-            () -> TestManagers.await(TestManagers.offer(deposed, "a", 8, "by a follower")))
+    assertThatThrownBy(() -> await(TestManagers.offer(deposed, "a", 8, "by a follower")))
         .hasRootCauseInstanceOf(WriteFencedException.class);
   }
 
@@ -73,15 +71,14 @@ final class DeposedLeaderTest {
   void whoIsCutOffCannotSayHowLongTheLogIsThoughItBelievesToLead() {
     var deposed = managers.get("m1");
     managers.writeAll("a", 1, 5);
-    assertThat(TestManagers.await(deposed.lengthIfLeading())).hasValue(deposed.log().lastIndex());
-    assertThat(TestManagers.await(managers.get("m2").lengthIfLeading())).isEmpty();
+    assertThat(await(deposed.lengthIfLeading())).hasValue(deposed.log().lastIndex());
+    assertThat(await(managers.get("m2").lengthIfLeading())).isEmpty();
     managers.cutOff("m1");
-    assertThat(TestManagers.await(deposed.lengthIfLeading())).isEmpty();
+    assertThat(await(deposed.lengthIfLeading())).isEmpty();
     managers.writeAll("a", 6, 7);
     managers.heal();
     managers.awaitSame();
-    assertThat(TestManagers.await(managers.leader().lengthIfLeading()))
-        .hasValue(deposed.log().lastIndex());
+    assertThat(await(managers.leader().lengthIfLeading())).hasValue(deposed.log().lastIndex());
   }
 
   /** Ratis checks its quorum only when it is idle. */
@@ -99,7 +96,7 @@ final class DeposedLeaderTest {
               0,
               5,
               TimeUnit.MILLISECONDS);
-      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !deposed.leadership().isReady());
+      await().until(() -> !deposed.leadership().isReady());
       writer.shutdownNow();
     }
     managers.heal();
@@ -111,12 +108,10 @@ final class DeposedLeaderTest {
     managers.cutOff("m2");
     managers.cutOff("m3");
     var waiting = TestManagers.offer(managers.get("m1"), "a", 6, "a-6");
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> !managers.get("m1").leadership().isReady());
+    await().until(() -> !managers.get("m1").leadership().isReady());
     assertThat(waiting).isNotDone();
     managers.heal();
-    var written = TestManagers.await(waiting.handle((operationResult, refused) -> refused == null));
+    var written = await(waiting.handle((operationResult, refused) -> refused == null));
     managers.awaitSame();
     for (var name : managers.names()) {
       assertThat(TestManagers.payloadsOf(managers.get(name), "a")).hasSize(written ? 6 : 5);
@@ -135,14 +130,12 @@ final class DeposedLeaderTest {
       var leader = managers.leaderName();
       if (round % 2 == 0) {
         managers.cutOff(leader);
-        Awaitility.await()
-            .atMost(60, TimeUnit.SECONDS)
-            .until(() -> !managers.get(leader).leadership().isReady());
+        await().until(() -> !managers.get(leader).leadership().isReady());
         managers.leader();
         managers.heal();
       } else {
         var next = managers.follower();
-        TestManagers.await(managers.get(leader).managers().transferLeadership(next));
+        await(managers.get(leader).managers().transferLeadership(next));
       }
       managers.leader();
       settle(offered);
@@ -181,9 +174,7 @@ final class DeposedLeaderTest {
   }
 
   private static void settle(List<CompletableFuture<OperationResult>> offered) {
-    Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
-        .until(() -> offered.stream().allMatch(CompletableFuture::isDone));
+    await().until(() -> offered.stream().allMatch(CompletableFuture::isDone));
   }
 
   private void check(Map<String, Long> acknowledged) {

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +68,7 @@ final class FirstWriteTest {
             return true;
           });
 
-      assertThat(recovered.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo(1);
+      assertThat(await(recovered)).isEqualTo(1);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -9,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,14 +59,10 @@ final class FullDiskTest {
       managers.with("m1", "m2", "m3").writeAll("a", 1, 5);
       var ballast = disk.resolve("ballast");
       Files.write(ballast, new byte[90 * MEBIBYTE]);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> !managers.leaderName().equals("m1"));
+      await().until(() -> !managers.leaderName().equals("m1"));
       managers.writeAll("a", 6, 10);
       Files.delete(ballast);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> managers.get("m1").unavailable().isEmpty());
+      await().until(() -> managers.get("m1").unavailable().isEmpty());
       managers.awaitSame();
       assertThat(TestManagers.payloadsOf(managers.get("m1"), "a")).hasSize(10);
     }
@@ -88,15 +83,14 @@ final class FullDiskTest {
       var leader = managers.get("m1");
       var text = "x".repeat(50_000);
       var number = new AtomicLong(5);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
+      await()
           .until(
               () -> {
                 var _ = TestManagers.offer(leader, "a", number.incrementAndGet(), text);
                 return !leader.managers().hasQuorum();
               });
       Files.delete(ballast);
-      TestManagers.await(TestManagers.offer(managers.leader(), "b", 1, "after"));
+      await(TestManagers.offer(managers.leader(), "b", 1, "after"));
     }
   }
 
@@ -124,13 +118,11 @@ final class FullDiskTest {
               why ->
                   assertThat(why.reason()).isEqualTo(JournalUnavailableException.Reason.DISK_FULL));
       assertThat(journal.log().readEntity("a")).hasSizeGreaterThanOrEqualTo((int) acknowledged);
-      assertThat(TestManagers.await(journal.journal().lengthIfLeading()))
+      assertThat(await(journal.journal().lengthIfLeading()))
           .as("nobody else can have written, so reads go on")
           .hasValue(journal.log().lastIndex());
       Files.delete(ballast);
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .until(() -> journal.journal().unavailable().isEmpty());
+      await().until(() -> journal.journal().unavailable().isEmpty());
       acknowledged = journal.journal().head("a").highest();
       journal.write("a", acknowledged + 1, "after");
     }

@@ -8,15 +8,13 @@ import io.skep.journal.WriteFencedException;
 import io.skep.journal.raft.OperationResult.Done;
 import io.skep.journal.raft.OperationResult.Fenced;
 import io.skep.journal.raft.OperationResult.OutOfSequence;
-import java.time.Duration;
+import io.skep.testbed.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +106,7 @@ final class GroupCommitTest {
     var settled = commit.settled();
     assertThat(settled).isNotDone();
     log.get(1).done();
-    assertThat(settled).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(settled).succeedsWithin(Wait.TIMEOUT);
     assertThat(held).isCompleted();
     assertThat(commit.settled()).isCompleted();
   }
@@ -210,7 +208,7 @@ final class GroupCommitTest {
   }
 
   private void await(int entries) {
-    Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> log.size() >= entries);
+    Wait.await().until(() -> log.size() >= entries);
   }
 
   private static List<Long> numbers(LogEntry entry) {

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,9 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,9 +80,7 @@ final class JournalRecoveryTest {
       try (var _ =
           journal.log().subscribe(0, events -> events.forEach(one -> seen.add(one.index())))) {
         journal.writeAll("a", 1_501, 3_000);
-        Awaitility.await()
-            .atMost(60, TimeUnit.SECONDS)
-            .until(() -> seen.size() >= journal.log().lastIndex());
+        await().until(() -> seen.size() >= journal.log().lastIndex());
       }
       long last = journal.log().lastIndex();
       assertThat(seen)
@@ -117,9 +114,7 @@ final class JournalRecoveryTest {
       for (int number = 1; number <= 200; number++) {
         journal.write("big", number, text);
       }
-      Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
-          .untilAsserted(() -> assertThat(checkpoints()).isNotEmpty());
+      await().untilAsserted(() -> assertThat(checkpoints()).isNotEmpty());
       for (int number = 201; number <= 1_300; number++) {
         var _ = journal.offer("big", number, "y");
       }

@@ -1,5 +1,6 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.JournalUnavailableException;
@@ -8,8 +9,6 @@ import io.skep.raft.GroupConfig.Start;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +29,7 @@ final class SecondLeaderTest {
       managers.writeAll("a", 1, 1);
       managers.awaitSame();
       managers.stop("lagging");
-      TestManagers.await(managers.leader().managers().transferLeadership("back"));
+      await(managers.leader().managers().transferLeadership("back"));
       managers.writeAll("a", 2, 2, " acknowledged");
       managers.awaitSame();
       managers.stop("whole");
@@ -43,8 +42,7 @@ final class SecondLeaderTest {
 
       var whole = managers.start("whole", Start.JOIN);
 
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+      await()
           .untilAsserted(
               () ->
                   assertThat(whole.unavailable().map(JournalUnavailableException::reason))

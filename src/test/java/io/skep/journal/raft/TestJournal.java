@@ -1,5 +1,7 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.journal.EventLog;
 import io.skep.journal.EventLogContract;
 import io.skep.journal.StoredEvent;
@@ -8,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** A journal for texts in a directory, without actors. */
 public final class TestJournal implements EventLogContract.Journal {
@@ -29,7 +30,7 @@ public final class TestJournal implements EventLogContract.Journal {
 
   public static TestJournal open(RaftJournalConfig config) throws IOException {
     var journal = RaftJournal.open(config, new Texts());
-    journal.caughtUp().orTimeout(60, TimeUnit.SECONDS).join();
+    await(journal.caughtUp());
     return new TestJournal(journal);
   }
 
@@ -50,7 +51,7 @@ public final class TestJournal implements EventLogContract.Journal {
 
   /** Writes one event and waits for the result. */
   OperationResult write(String entity, long number, String text) {
-    return offer(entity, number, text).orTimeout(60, TimeUnit.SECONDS).join();
+    return await(offer(entity, number, text));
   }
 
   @Override
@@ -64,12 +65,12 @@ public final class TestJournal implements EventLogContract.Journal {
     for (long number = from; number <= to; number++) {
       offered.add(offer(entity, number, entity + "-" + number));
     }
-    offered.forEach(one -> one.orTimeout(60, TimeUnit.SECONDS).join());
+    offered.forEach(one -> await(one));
   }
 
   @Override
   public void empty(String entity, long toIndex) {
-    journal.empty(entity, toIndex).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    await(journal.empty(entity, toIndex));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.skep.journal.raft;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.journal.PayloadKey;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.Texts;
@@ -9,6 +11,7 @@ import io.skep.raft.Isolation;
 import io.skep.raft.Relay;
 import io.skep.raft.ThrowAwayCertificates;
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,12 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 
 /** Managers in one process, each with its own directory and loopback port. */
 public final class TestManagers implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final PayloadKey KEY = PayloadKey.of(new byte[PayloadKey.BYTES]);
 
   private final Path dir;
@@ -69,7 +69,7 @@ public final class TestManagers implements AutoCloseable {
 
   /** Creates managers with such long election timeouts that none expires within a test. */
   public static TestManagers patient(Path dir) {
-    return new TestManagers(dir, 1 << 20, 0, Map.of(), PATIENCE.multipliedBy(2));
+    return new TestManagers(dir, 1 << 20, 0, Map.of(), Wait.TIMEOUT.multipliedBy(2));
   }
 
   /** Starts managers with these names as one group; the first one creates it. */
@@ -191,8 +191,7 @@ public final class TestManagers implements AutoCloseable {
   }
 
   public String leaderName() {
-    return Awaitility.await()
-        .atMost(PATIENCE)
+    return Wait.await()
         .until(
             () ->
                 names().stream()
@@ -229,17 +228,12 @@ public final class TestManagers implements AutoCloseable {
     for (long number = from; number <= to; number++) {
       offered.add(offer(journal, entity, number, entity + "-" + number + padding));
     }
-    offered.forEach(TestManagers::await);
-  }
-
-  public static <T> T await(java.util.concurrent.CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(150, TimeUnit.SECONDS).join();
+    offered.forEach(Wait::await);
   }
 
   /** Waits until all running managers have applied the leader's log. */
   public void awaitSame() {
-    Awaitility.await()
-        .atMost(PATIENCE)
+    Wait.await()
         .until(
             () ->
                 names().stream().map(name -> get(name).log().lastIndex()).distinct().count() == 1);

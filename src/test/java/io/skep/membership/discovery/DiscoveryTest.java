@@ -1,12 +1,13 @@
 package io.skep.membership.discovery;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
+import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -64,14 +65,10 @@ final class DiscoveryTest {
     try (LocalDaemon manager = new LocalDaemon(folder.resolve("manager"), setting);
         LocalDaemon worker = new LocalDaemon(folder.resolve("worker"), setting)) {
       String address = manager.init();
-      await()
-          .atMost(LocalDaemon.SOON)
-          .ignoreExceptions()
-          .until(() -> Discovery.of(place).find().equals(List.of(address)));
+      await().ignoreExceptions().until(() -> Discovery.of(place).find().equals(List.of(address)));
       worker.join(manager, "discovery://", "Worker");
       manager.skep("move", "127.0.0.9").orThrow();
       await()
-          .atMost(LocalDaemon.SOON)
           .untilAsserted(
               () ->
                   assertThat(folder.resolve("worker/swarm/state.json"))
@@ -129,7 +126,7 @@ final class DiscoveryTest {
           Section.ANSWER);
       packet.setData(answer.toWire());
       server.send(packet);
-      assertThat(found).succeedsWithin(LocalDaemon.SOON).isEqualTo(List.of("m1.example:2400"));
+      assertThat(found).succeedsWithin(Wait.TIMEOUT).isEqualTo(List.of("m1.example:2400"));
     } finally {
       Lookup.refreshDefault();
     }

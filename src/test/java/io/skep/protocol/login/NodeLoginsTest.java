@@ -1,9 +1,9 @@
 package io.skep.protocol.login;
 
 import static io.skep.protocol.login.LoginChoiceTest.login;
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.skep.protocol.probe;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.protocol.probe.TaskProbe.Finding;
 import io.skep.protocol.probe.TaskProber.Reply;
@@ -67,7 +67,6 @@ final class UdpTaskProberTest {
     }
     Map<String, Finding> found = new HashMap<>();
     await()
-        .pollInSameThread()
         .untilAsserted(
             () -> {
               found.putAll(prober.ask(Set.of("n"), _ -> target));

@@ -1,9 +1,9 @@
 package io.skep.testbed.csi;
 
+import static io.skep.testbed.Wait.await;
 import static io.skep.testbed.csi.Access.Mode.SINGLE_NODE_WRITER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
@@ -11,7 +11,6 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.csi.Caller.Disk;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DriverOnHostTest {
-
-  private static final Duration SOON = Duration.ofSeconds(60);
 
   private final TestDriver driver = TestDriver.start();
   private final EngineHost host = EngineHost.start("csi");
@@ -84,7 +81,7 @@ final class DriverOnHostTest {
     caller.bringUp(disk, false);
     start("idle", "exec sleep 999");
     start("writer", "exec sleep 999 >/v/open");
-    await().atMost(SOON).until(() -> Files.exists(driver.folder("data").resolve("open")));
+    await().until(() -> Files.exists(driver.folder("data").resolve("open")));
     assertThatThrownBy(() -> caller.unpublish(disk)).hasMessageContaining("used by a container");
 
     driver.declareDead("csi");

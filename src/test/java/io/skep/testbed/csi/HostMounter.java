@@ -1,15 +1,15 @@
 package io.skep.testbed.csi;
 
+import static io.skep.testbed.Wait.await;
+
 import io.skep.testbed.Machine;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.awaitility.Awaitility;
 
 /**
  * Makes real bind mounts on a test host.
@@ -17,8 +17,6 @@ import org.awaitility.Awaitility;
  * @param shell runs a script where the driver's paths apply: in the plugin, or on the host itself
  */
 record HostMounter(Machine host, Consumer<String> shell) implements Mounter {
-
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Mounts in the host's own namespace. */
   static HostMounter direct(Machine host) {
@@ -79,10 +77,7 @@ record HostMounter(Machine host, Consumer<String> shell) implements Mounter {
   public void fence(Path folder) {
     // A mount that another one covers keeps its flag, but no path leads to it.
     Set<String> done = new HashSet<>();
-    Awaitility.await("the fencing of " + host.name())
-        .atMost(LIMIT)
-        .pollDelay(Duration.ZERO)
-        .until(() -> fenceOnce(folder, done));
+    await("the fencing of " + host.name()).until(() -> fenceOnce(folder, done));
   }
 
   private boolean fenceOnce(Path folder, Set<String> done) {
@@ -119,7 +114,7 @@ record HostMounter(Machine host, Consumer<String> shell) implements Mounter {
   }
 
   private static Ran run(Machine host, String... command) {
-    return Ran.of(LIMIT, host.inside(List.of(command)));
+    return Ran.of(host.inside(List.of(command)));
   }
 
   private static String quoted(String text) {

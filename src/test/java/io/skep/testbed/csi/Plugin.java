@@ -11,7 +11,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -32,7 +31,7 @@ final class Plugin {
     try {
       Path folder = Files.createTempDirectory(host.folder(), "plugin-");
       List<String> make = List.of("sh", "src/test/resources/csi/make.sh", folder.toString());
-      Ran.of(Duration.ofSeconds(60), make).orThrow();
+      Ran.of(make).orThrow();
       Files.writeString(folder.resolve("config.json"), config(socket, shell));
       host.docker().ok("plugin", "create", name, folder.toString());
       host.docker().ok("plugin", "enable", name);

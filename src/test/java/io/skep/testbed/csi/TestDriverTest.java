@@ -1,11 +1,11 @@
 package io.skep.testbed.csi;
 
+import static io.skep.testbed.Wait.await;
 import static io.skep.testbed.csi.Access.Mode.MULTI_NODE_SINGLE_WRITER;
 import static io.skep.testbed.csi.Access.Mode.SINGLE_NODE_WRITER;
 import static io.skep.testbed.csi.Message.EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.skep.testbed.csi.Caller.Disk;
