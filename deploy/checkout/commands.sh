@@ -203,6 +203,7 @@ run_program() {
     io.skep.multijvm.*)
       [ "${SKEP_NO_BUILD:-}" = 1 ] || mark_jar_current
       cd "$home" || exit 1
+      [ "$name" != try-host ] || set -- -Dskep.test.timeout=600 "$@" # an emulated machine is slow
       exec "$java" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC "$@"
       ;;
     *.ManyServicesBench) # with the files of a node under a /run of its own

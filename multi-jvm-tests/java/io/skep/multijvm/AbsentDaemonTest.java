@@ -6,14 +6,12 @@ import io.skep.multijvm.traffic.Traffic;
 import io.skep.testbed.EngineTest;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * After a node's daemon and then its engine were stopped, half of all requests failed for a minute,
@@ -21,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class AbsentDaemonTest {
   private static final NetworkChaos CHAOS = new NetworkChaos();
 

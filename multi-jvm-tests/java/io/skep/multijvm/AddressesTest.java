@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,13 +26,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Hosts get other addresses. That of m1 is fixed, m2 names an interface, and m3 and w1 give none.
  */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -43,7 +41,6 @@ final class AddressesTest {
   private static Swarm swarm;
 
   @BeforeAll
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void threeManagersAndAWorker() {
     swarm = Swarm.start(Member.Kind.SKEP, 1, 0);
     NODES.forEach(name -> ADDRESSES.put(name, swarm.lan().address(name)));
@@ -70,15 +67,9 @@ final class AddressesTest {
   }
 
   private static void join(String name, String role, String... options) {
-    String token = swarm.docker(host("m1")).ok("swarm", "join-token", "-q", role);
-    List<String> command = new ArrayList<>(List.of("swarm", "join", "--token", token));
-    command.addAll(List.of(options));
-    command.add(ADDRESSES.get("m1") + ":2377");
-    Ran joined = swarm.docker(host(name)).run(command.toArray(String[]::new));
-    if (!joined.err().contains("will continue in the background")) {
-      joined.orThrow();
-    }
-    soon(() -> assertThat(swarm.node(host("m1"), name).filter(Node::isWell)).isPresent());
+    String[] arguments =
+        Stream.concat(Stream.of(options), Stream.of(ADDRESSES.get("m1"))).toArray(String[]::new);
+    swarm.docker(host(name)).join(swarm.docker(host("m1")), role, arguments);
   }
 
   private static void readdress(String name, String address) {

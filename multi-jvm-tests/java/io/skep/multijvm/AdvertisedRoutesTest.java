@@ -8,17 +8,14 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A host that has its IPv6 route from a router keeps it, though the engine sees an IPv6 overlay.
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class AdvertisedRoutesTest {
 
   /** Advertises on its own only at its start, and after ten minutes. */
@@ -33,13 +30,13 @@ final class AdvertisedRoutesTest {
   private static final String SETTINGS =
       "cd /proc/sys/net/ipv6/conf; grep . all/forwarding eth0/forwarding eth0/accept_ra";
 
-  private static void awaitRoute(HostSwarm swarm) {
+  private static void awaitRoute(Swarm swarm) {
     await().until(() -> swarm.run(0, "ip -6 route show default").out().contains("proto ra"));
   }
 
   @Test
   void theRouteOutlastsARebootAndLeavingRestoresTheHost() {
-    try (HostSwarm swarm = HostSwarm.start("ra", 1);
+    try (Swarm swarm = Swarm.start("ra", 1);
         EngineHost router = EngineHost.start("router", swarm.lan(), "", 0)) {
       assertThat(Ran.of(router.inside(List.of("sh", "-ec", ROUTER))).err()).isEmpty();
       awaitRoute(swarm);

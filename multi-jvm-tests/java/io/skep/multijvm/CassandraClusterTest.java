@@ -3,16 +3,15 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,10 +20,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ChaosTest}. {@code -Dskep.faults=A,B} plays only these faults.
  */
 @EngineTest
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("cassandra")
 @Tag("exhaustive")
+@RealTimeouts
 final class CassandraClusterTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_226L);
@@ -39,7 +38,6 @@ final class CassandraClusterTest {
   private static Rounds rounds;
 
   @BeforeAll
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void threeManagersJoin() throws IOException {
     swarm = Swarm.onCassandraCluster(3, 3, 0);
     rounds = Rounds.on(swarm, SEED);

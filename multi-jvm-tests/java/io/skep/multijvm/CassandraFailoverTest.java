@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import io.skep.testbed.RealTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
@@ -31,10 +30,10 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * chaos --on cassandra} on this one.
  */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("cassandra")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@RealTimeouts
 final class CassandraFailoverTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_101L);

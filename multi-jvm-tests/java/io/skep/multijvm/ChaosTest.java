@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.multijvm.laws.Violation;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import io.skep.tiers.Divisible;
 import io.skep.tiers.Share;
 import java.io.IOException;
@@ -16,11 +17,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * run.
  */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
+@RealTimeouts
 final class ChaosTest {
 
   /** The faults of the integration tier. */

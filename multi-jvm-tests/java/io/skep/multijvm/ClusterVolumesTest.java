@@ -14,20 +14,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cluster volumes with the stock client, real engines and a driver that checks each call. */
 @EngineTest
 @Tag("exhaustive")
 @Tag("multihost")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ClusterVolumesTest {
   private static final String NOTE_HOST = "hostname >>/data/hosts";
 

@@ -14,17 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Compose files on three managers, of which the last has the data and another is asked. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ComposeMoveTest {
   /** Notes each start and each graceful end, which takes a while. */
   private static final String DATABASE =
@@ -41,11 +38,11 @@ final class ComposeMoveTest {
           stop_grace_period: 1m
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("move", 3, HostSwarm.STEADY_LEADER);
+    swarm = Swarm.start("move", 3);
     swarm.docker(0).ok("node", "promote", "move1", "move2");
     for (int host = 0; host < 3; host++) {
       String id = swarm.host(host).docker().ok("create", "busybox", "true").strip();

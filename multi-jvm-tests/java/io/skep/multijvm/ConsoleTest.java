@@ -13,13 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -27,24 +25,16 @@ import org.openqa.selenium.Keys;
  * The stock client and a browser reach the tasks of a worker through a manager that does not lead.
  */
 @EngineTest
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class ConsoleTest {
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private static DockerCli docker;
 
   @TempDir static Path folder;
 
   @BeforeAll
   static void start() {
-    swarm =
-        HostSwarm.start(
-            "node",
-            3,
-            "skep.tls.listen = \":2376\"",
-            "skep.autoscale.interval = 1s",
-            "skep.practice-writes = 0",
-            "skep.raft-journal.election-timeout = 2s");
+    swarm = Swarm.start("node", 3, "skep.tls.listen = \":2376\"", "skep.autoscale.interval = 1s");
     swarm.docker(0).ok("node", "promote", "node1");
     docker = swarm.docker(1);
     await().until(() -> docker.run("node", "ls").out().contains("Reachable"));

@@ -9,21 +9,18 @@ import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A volume moves between two workers while its task writes, and they fail in mid-copy. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class DataMoveTest {
   /** Numbers its rows from what the volume has, and prints each once it is written. */
   private static final String WRITER =
@@ -34,14 +31,14 @@ final class DataMoveTest {
       while :; do n=$((n + 1)); echo $n >>/d/rows; echo $n; sleep 0.1; done
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private int from;
   private int to;
   private String hash;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("carry", 3);
+    swarm = Swarm.start("carry", 3);
     for (int host = 1; host < 3; host++) {
       swarm
           .run(host, "tc qdisc add dev eth0 root tbf rate 40mbit burst 64kb latency 400ms")

@@ -4,19 +4,16 @@ import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of four managers is demoted, and something else happens before that has finished. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DemotionTest {
   private static Swarm swarm;
 

@@ -10,14 +10,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class DrainingTest {
 
   /** Answers a request only when the file /go exists. */
@@ -43,7 +40,7 @@ final class DrainingTest {
       sleep 9999 & wait
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   private final List<Process> clients = new ArrayList<>();
 
@@ -55,7 +52,7 @@ final class DrainingTest {
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("drain", 2);
+    swarm = Swarm.start("drain", 2);
     docker("network create -d overlay back");
   }
 

@@ -7,14 +7,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.skep.testbed.Advice;
 import io.skep.testbed.EngineTest;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The only manager is switched on again when even the root certificate has ended. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
 final class ExpiredRootTest {

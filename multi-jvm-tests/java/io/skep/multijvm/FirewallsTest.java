@@ -12,26 +12,23 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * With real firewalls on a worker, {@code skep net check} names exactly the traffic that fails, and
  * its commands make it pass.
  */
 @EngineTest
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class FirewallsTest {
   private static final List<String> NO_IPTABLES = List.of("--iptables=false", "--ip6tables=false");
   private static final String ON_WORKER = "on wall1: ";
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private static FirewalledHost worker;
 
   /** A kind of traffic, and the words of findings about it. */
@@ -50,7 +47,7 @@ final class FirewallsTest {
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("wall", 2);
+    swarm = Swarm.start("wall", 2);
     for (int host = 0; host < 2; host++) {
       swarm.run(host, "ip addr add fd00:202::%d/64 dev eth0 nodad".formatted(host + 1)).orThrow();
     }

@@ -20,19 +20,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one manager does alone, three do too, whichever of them is asked. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class FollowersTest {
   private static final List<String> PORTS = List.of("2377", "2387", "2397");
 
@@ -56,20 +53,9 @@ final class FollowersTest {
     }
     starts.forEach(FollowersTest::joined);
     docker(0).ok("swarm", "init", "--advertise-addr", at(0), "--listen-addr", at(0));
-    String token = docker(0).ok("swarm", "join-token", "-q", "manager");
     for (int i = 1; i < PORTS.size(); i++) {
-      // A join that takes longer than a client waits goes on by itself.
       docker(i)
-          .run(
-              "swarm",
-              "join",
-              "--token",
-              token,
-              "--listen-addr",
-              at(i),
-              "--advertise-addr",
-              at(i),
-              at(0));
+          .join(docker(0), "manager", "--listen-addr", at(i), "--advertise-addr", at(i), at(0));
     }
     awaitThree(1);
   }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,13 +17,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A full disk on a manager blocks nothing that would free it. The swarm grows to three managers.
  */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -37,7 +34,6 @@ final class FullManagerDiskTest {
   private static String image;
 
   @BeforeAll
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void oneManager() {
     swarm = Swarm.start(Member.Kind.SKEP, 1, 0);
     first = (SkepMember) swarm.member("m1");

@@ -10,15 +10,12 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The subnets of overlay networks keep clear of what real hosts and engines use. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class HostSubnetsTest {
   private static final String CHOSEN =
       """

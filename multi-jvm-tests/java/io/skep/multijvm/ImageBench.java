@@ -3,7 +3,6 @@ package io.skep.multijvm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.files.Directories;
 import io.skep.testbed.EngineHost;
-import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
@@ -42,11 +41,14 @@ public final class ImageBench {
                    "update_config": {"parallelism": 0, "monitor": "1ms"}}}}}}
       """;
 
-  private final Lan lan = Lan.start();
-  private final List<EngineHost> hosts = new ArrayList<>();
-  private final List<SkepDaemon> daemons = new ArrayList<>();
+  private final Swarm swarm =
+      Swarm.ofHosts(
+          Member.Kind.SKEP,
+          IntStream.rangeClosed(0, WORKERS).mapToObj(i -> "images" + i).toArray(String[]::new));
+  private final List<EngineHost> hosts = swarm.hosts();
+  private final List<SkepDaemon> daemons = swarm.daemons();
   private final Map<String, List<Double>> seconds = new HashMap<>();
-  private final String registry = lan.address("images0") + ":5000";
+  private final String registry = hosts.getFirst().address() + ":5000";
 
   private ImageBench() {}
 
@@ -57,16 +59,14 @@ public final class ImageBench {
       bench.start(List.of(arguments).contains("containerd"));
       bench.run(arguments.length == 0 ? 3 : Integer.parseInt(arguments[0]));
     } finally {
-      bench.hosts.forEach(EngineHost::close);
-      bench.lan.close();
+      bench.swarm.close();
     }
     System.exit(0);
   }
 
   private void start(boolean containerd) throws IOException {
     for (int i = 0; i <= WORKERS; i++) {
-      EngineHost host = EngineHost.start("images" + i, lan, "", 0);
-      hosts.add(host);
+      EngineHost host = hosts.get(i);
       Path busybox = host.folder().resolve("busybox.tar");
       host.docker().ok("save", "-o", busybox.toString(), "busybox");
       host.stopEngine();
@@ -75,13 +75,11 @@ public final class ImageBench {
               ? List.of("--insecure-registry", registry, "--feature", "containerd-snapshotter")
               : List.of("--insecure-registry", registry));
       host.docker().ok("load", "-i", busybox.toString());
-      SkepDaemon daemon = SkepDaemon.prepared(host, host.folder().resolve("skep"));
+      SkepDaemon daemon = daemons.get(i);
       daemon.asInstalled();
       daemon.restart();
-      daemons.add(daemon);
     }
-    HostSwarm swarm = new HostSwarm(lan, hosts, daemons);
-    swarm.docker(0).ok("swarm", "init", "--advertise-addr", hosts.getFirst().address());
+    swarm.init();
     IntStream.rangeClosed(1, WORKERS).forEach(swarm::join);
     Path folder = hosts.getFirst().folder();
     Path config =

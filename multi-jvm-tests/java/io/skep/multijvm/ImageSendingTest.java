@@ -10,15 +10,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A build of the manager reaches the workers, whenever a task needs it there. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ImageSendingTest {
   private static final String STACK =
       """
@@ -31,7 +28,7 @@ final class ImageSendingTest {
             rollback_config: {monitor: 1ms}
       """;
 
-  private static void release(HostSwarm swarm, String version) throws IOException {
+  private static void release(Swarm swarm, String version) throws IOException {
     DockerCli engine = swarm.host(0).docker();
     engine.ok(
         "run",
@@ -49,7 +46,7 @@ final class ImageSendingTest {
         .contains("on its nodes");
   }
 
-  private static List<String> versions(HostSwarm swarm) {
+  private static List<String> versions(Swarm swarm) {
     return swarm.hosts().stream()
         .map(EngineHost::docker)
         .flatMap(
@@ -65,7 +62,7 @@ final class ImageSendingTest {
 
   @Test
   void tasksGetTheirBuildAndStayIfItIsGone() throws IOException {
-    try (HostSwarm swarm = HostSwarm.start("sending", 3)) {
+    try (Swarm swarm = Swarm.start("sending", 3)) {
       release(swarm, "one");
       assertThat(versions(swarm)).containsExactly("one");
       assertThat(swarm.hosts()).filteredOn(host -> !builds(host).isEmpty()).hasSize(2);

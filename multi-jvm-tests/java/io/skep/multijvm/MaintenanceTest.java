@@ -5,22 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import io.skep.testbed.RealTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What an operator of a swarm does on an ordinary day, and what must not come of it. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
+@RealTimeouts
 final class MaintenanceTest {
   private static final long SEED = Long.getLong("skep.seed", 11L);
   private static final int STEPS = 3;
@@ -36,7 +35,6 @@ final class MaintenanceTest {
   private static final String LARGE = "eHh4".repeat(100_000);
 
   @BeforeAll
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void threeManagersAndAWorker() {
     swarm = Swarm.start(Member.Kind.SKEP, 3, 1);
   }
@@ -100,7 +98,7 @@ final class MaintenanceTest {
     Member leader = swarm.leader();
     String token = swarm.docker(leader).ok("swarm", "join-token", "-q", "manager");
     String to = leader.host().address() + ":2377";
-    return swarm.docker(host).run("swarm", "join", "--token", token, to);
+    return swarm.docker(host).askToJoin(token, to);
   }
 
   private static boolean isWell(String host) throws IOException {

@@ -29,14 +29,7 @@ final class MigrationTest {
         EngineHost second = EngineHost.start("second", lan, "", 0)) {
       DockerCli docker = first.docker();
       docker.ok("swarm", "init", "--advertise-addr", first.address());
-      second
-          .docker()
-          .ok(
-              "swarm",
-              "join",
-              "--token",
-              docker.ok("swarm", "join-token", "-q", "worker"),
-              first.address());
+      second.docker().join(docker, "worker", first.address());
       docker
           .lines("node", "ls", "-q")
           .forEach(node -> docker.ok("node", "update", "--label-add", "zone=a", node));

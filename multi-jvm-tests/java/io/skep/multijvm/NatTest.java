@@ -17,15 +17,13 @@ final class NatTest {
 
   @Test
   void containersReachEachOtherInBothDirectionsAlsoWithNewKeys() {
-    try (HostSwarm swarm = HostSwarm.start("open", 1);
+    try (Swarm swarm = Swarm.start("open", 1);
         EngineHost hidden = EngineHost.start("hidden", swarm.lan(), "", 0)) {
       String seen = swarm.lan().hideBehindNat(hidden);
       DockerCli docker = swarm.docker(0);
-      String token = docker.ok("swarm", "join-token", "-q", "worker");
-      String manager = swarm.host(0).address() + ":2377";
       SkepDaemon.start(hidden)
           .docker()
-          .ok("swarm", "join", "--token", token, "--advertise-addr", seen, manager);
+          .join(docker, "worker", "--advertise-addr", seen, swarm.host(0).address());
       docker.ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
       for (String role : List.of("manager", "worker")) {
         String create =

@@ -114,9 +114,7 @@ public final class NetworkBench {
 
   private static void join(DockerCli first, EngineHost at, DockerCli second, EngineHost there) {
     first.ok("swarm", "init", "--advertise-addr", at.address());
-    String token = first.ok("swarm", "join-token", "-q", "worker");
-    String manager = at.address() + ":2377";
-    second.ok("swarm", "join", "--token", token, "--advertise-addr", there.address(), manager);
+    second.join(first, "worker", "--advertise-addr", there.address(), at.address());
   }
 
   private void prepare() {

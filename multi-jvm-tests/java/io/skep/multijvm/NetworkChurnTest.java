@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.Timeout;
 /** Services and networks come and go beside clients of another service. */
 @EngineTest
 @Tag("exhaustive")
+@RealTimeouts
+@Tag("alone")
 final class NetworkChurnTest {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)

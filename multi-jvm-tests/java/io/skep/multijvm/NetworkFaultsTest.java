@@ -7,25 +7,22 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What is broken between hosts is named, in a swarm without any service or network. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class NetworkFaultsTest {
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("path", 3);
+    swarm = Swarm.start("path", 3);
     await().until(() -> check().exit() == 0);
   }
 

@@ -4,8 +4,6 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
-import io.skep.testbed.EngineHost;
-import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.PrintStream;
@@ -13,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,22 +26,15 @@ final class NetworkUpgrade {
   private static final int MANAGER = 0;
   private static final int WORKER = 1;
 
-  private final HostSwarm swarm;
+  private final Swarm swarm;
   private final List<String> services = new ArrayList<>();
 
-  private NetworkUpgrade(HostSwarm swarm) {
+  private NetworkUpgrade(Swarm swarm) {
     this.swarm = swarm;
   }
 
   static void run(Path previous) {
-    Lan lan = Lan.start();
-    List<EngineHost> hosts =
-        Stream.of("m", "w").map(name -> EngineHost.start(name, lan, "", 0)).toList();
-    List<SkepDaemon> daemons =
-        hosts.stream()
-            .map(host -> SkepDaemon.prepared(host, host.folder().resolve("data")))
-            .toList();
-    try (HostSwarm swarm = new HostSwarm(lan, hosts, daemons)) {
+    try (Swarm swarm = Swarm.ofHosts(Member.Kind.SKEP, "m", "w")) {
       new NetworkUpgrade(swarm).steps(previous);
     }
   }
@@ -55,7 +45,7 @@ final class NetworkUpgrade {
       daemon.install(previous);
       daemon.restart();
     }
-    docker(MANAGER, "swarm init --advertise-addr " + swarm.host(MANAGER).address());
+    swarm.init();
     swarm.join(WORKER);
     docker(MANAGER, "network create -d overlay --attachable back");
     docker(MANAGER, "network create -d overlay --internal --opt encrypted closed");

@@ -13,20 +13,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Containers on three hosts reach each other and are reached from outside, as users see it with the
  * stock client: one manager and two workers, each with an engine of its own.
  */
 @EngineTest
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class NetworksTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int HOST_COUNT = 3;
@@ -43,11 +40,11 @@ final class NetworksTest {
       while :; do sleep 1000 & wait $!; done
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("net", HOST_COUNT);
+    swarm = Swarm.start("net", HOST_COUNT);
   }
 
   @AfterAll

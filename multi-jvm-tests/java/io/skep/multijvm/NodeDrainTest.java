@@ -10,19 +10,16 @@ import io.skep.testbed.Ran;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** Three managers are drained while clients on each host count the requests that fail. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class NodeDrainTest {
   /** Takes a while to start, and never gets healthy on the host that SICK names. */
   private static final String SERVER =
@@ -41,11 +38,11 @@ final class NodeDrainTest {
       done 2>&1
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("leave", 3, "skep.nodes.restart-grace = 10m", HostSwarm.STEADY_LEADER);
+    swarm = Swarm.start("leave", 3, "skep.nodes.restart-grace = 10m");
     swarm.docker(0).ok("node", "promote", "leave1", "leave2");
     await()
         .until(

@@ -9,13 +9,11 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Overlay networks and their hosts leave each other alone. The network {@code back} has the subnet
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class OffTheHostTest {
 
   /** A web server that says whom it sees. */
@@ -46,13 +43,13 @@ final class OffTheHostTest {
       grep -ls 'skep_namespace_o[f]' /proc/[0-9]*/environ
       """;
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private static String before;
   private static String virtualIp;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("off", 2);
+    swarm = Swarm.start("off", 2);
     await().until(() -> swarm.run(1, "ip -6 addr show tentative").out().isBlank());
     before = swarm.run(1, SURVEY).out();
     docker(0, "network create -d overlay --attachable --subnet 10.202.0.0/24 back");

@@ -7,21 +7,18 @@ import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Standstill;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What outages do to the containers, connections and data of three managers and a worker. */
 @EngineTest
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
 final class OutageTest {

@@ -8,10 +8,8 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PluginsTest {
   private static final String VOLUME = "--mount=src=logs,dst=/logs,volume-driver=store";
   private static final String LOG = "--log-driver=store";
@@ -27,7 +24,7 @@ final class PluginsTest {
   @Test
   void servicesRunWithAPluginWhileItIsEnabled(@TempDir Path folder) {
     Ran.of(List.of("sh", "src/test/resources/plugin/make.sh", folder.toString())).orThrow();
-    try (HostSwarm swarm = HostSwarm.start("plugin", 1)) {
+    try (Swarm swarm = Swarm.start("plugin", 1)) {
       DockerCli docker = swarm.docker(0);
       docker.ok("plugin", "create", "store", folder.toString());
       create(docker, "writer", LOG, "echo written");

@@ -33,7 +33,7 @@ public final class PortRangeBench {
   private static final String WEB =
       "trap exit TERM; hostname > /tmp/index.html; httpd -h /tmp; sleep 9999 & wait";
 
-  private final HostSwarm swarm = HostSwarm.start("ranges", 1);
+  private final Swarm swarm = Swarm.start("ranges", 1);
   private final DockerCli docker = swarm.docker(0);
   private final NetworkNamespace host;
 

@@ -11,18 +11,15 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The procedures of {@code docs/backup.md}, command by command: who follows them is in trouble
  * already. That of the upgrade is in {@link FollowersTest}.
  */
 @EngineTest
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class ProceduresTest {
 
@@ -53,12 +50,10 @@ final class ProceduresTest {
   }
 
   private static void join(int daemon, int through) {
-    String token = docker(through).ok("swarm", "join-token", "-q", "manager");
-    List<String> command = new ArrayList<>(List.of("swarm", "join", "--token", token));
-    command.addAll(List.of("--listen-addr", at(daemon), "--advertise-addr", at(daemon)));
-    command.add(at(through));
-    // A join that takes longer than a client waits goes on by itself.
-    docker(daemon).run(command.toArray(String[]::new));
+    String own = at(daemon);
+    docker(daemon)
+        .join(
+            docker(through), "manager", "--listen-addr", own, "--advertise-addr", own, at(through));
   }
 
   private static void awaitManagers(int asked, String... status) {

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 final class PublishedPortsTest {
   private static final String LABEL = "io.skep.publish.address";
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private static DockerCli docker;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("ports", 2);
+    swarm = Swarm.start("ports", 2);
     docker = swarm.docker(0);
     docker.ok("network", "create", "-d", "overlay", "back");
     for (int host = 0; host < 2; host++) {

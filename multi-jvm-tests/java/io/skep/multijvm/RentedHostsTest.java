@@ -7,21 +7,18 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Two hosts as a provider has them: behind a router with link-local services, with a strict filter
  * of the reverse path, a VPN's settings, a small MTU, and no usable {@code ip}.
  */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
 final class RentedHostsTest {
   private static final String WELL = "All is well between 2 nodes.\n";
@@ -33,11 +30,11 @@ final class RentedHostsTest {
   private static final List<String> OF_PROVIDER =
       List.of("169.254.180.7", "169.254.128.2", "169.254.100.1");
 
-  private static HostSwarm swarm;
+  private static Swarm swarm;
 
   @BeforeAll
   static void start() {
-    swarm = HostSwarm.start("rent", 2);
+    swarm = Swarm.start("rent", 2);
     String router = swarm.host(0).address().replaceFirst("[0-9]+$", "253");
     outside("ip addr add " + router + "/24 dev br0").orThrow();
     OF_PROVIDER.forEach(address -> outside("ip addr add " + address + " dev br0").orThrow());

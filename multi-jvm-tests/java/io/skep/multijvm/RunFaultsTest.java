@@ -9,33 +9,28 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code skep run} through a follower, with its task on a worker, while daemons fail. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RunFaultsTest {
   private static final int WORKER = 3;
 
   @TempDir static Path folder;
-  private static HostSwarm swarm;
+  private static Swarm swarm;
   private int leader;
   private SkepDaemon follower;
 
   /** Only the volume ties the service to the worker. */
   @BeforeAll
   static void start() {
-    swarm =
-        HostSwarm.start(
-            "node", 4, "skep.practice-writes = 0", "skep.raft-journal.election-timeout = 2s");
+    swarm = Swarm.start("node", 4);
     ShellSession.run(
             swarm.daemon(0),
             folder,

@@ -17,18 +17,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Secrets from a managed plugin, whose answers {@code plugin/secrets/driver.sh} lists. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SecretDriversTest {
   private static final String IMPATIENT = "skep.secret-drivers.timeout = 8s";
 
@@ -110,7 +107,7 @@ final class SecretDriversTest {
 
   @Test
   void tasksGetValuesOrTheReasonAndNoValueIsStored() throws IOException {
-    try (HostSwarm swarm = HostSwarm.start("driven", 2, IMPATIENT)) {
+    try (Swarm swarm = Swarm.start("driven", 2, IMPATIENT)) {
       DockerCli docker = swarm.docker(0);
       EngineHost worker = swarm.host(1);
       install(swarm.host(0).docker());
@@ -162,7 +159,7 @@ final class SecretDriversTest {
 
   @Test
   void runningTasksKeepTheirValuesWhoeverLeads() throws IOException {
-    try (HostSwarm swarm = HostSwarm.start("led", 2, IMPATIENT)) {
+    try (Swarm swarm = Swarm.start("led", 2, IMPATIENT)) {
       EngineHost first = swarm.host(0);
       install(first.docker());
       swarm.docker(0).ok("secret", "create", "-d", "vault", "plain");
@@ -190,7 +187,7 @@ final class SecretDriversTest {
 
   @Test
   void stacksDeclareDriversAndComeBackAfterAReboot() throws IOException {
-    try (HostSwarm swarm = HostSwarm.start("stacked", 1)) {
+    try (Swarm swarm = Swarm.start("stacked", 1)) {
       EngineHost host = swarm.host(0);
       SkepDaemon skep = swarm.daemon(0);
       install(host.docker());
@@ -242,8 +239,7 @@ final class SecretDriversTest {
   }
 
   /** The journal is encrypted, so its events are searched as the API shows them, too. */
-  private static void assertNothingIsStored(HostSwarm swarm, List<String> values)
-      throws IOException {
+  private static void assertNothingIsStored(Swarm swarm, List<String> values) throws IOException {
     List<String> forms = new ArrayList<>(List.of(VALUE, base64(VALUE).substring(0, 6)));
     values.forEach(value -> forms.add(base64(value)));
     String[] forbidden = forms.toArray(String[]::new);

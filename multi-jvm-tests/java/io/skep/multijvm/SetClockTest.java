@@ -9,7 +9,6 @@ import io.skep.testbed.EngineTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -17,11 +16,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 /** A restart delay is neither cut short nor prolonged when a daemon's clock is set. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
 @Tag("exhaustive")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -33,7 +30,6 @@ final class SetClockTest {
   private static WrongClock clock;
 
   @BeforeAll
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void aManagerWithAService() {
     assumeThat(WrongClock.isPossible()).as("there is a C compiler").isTrue();
     swarm = Swarm.start(Member.Kind.SKEP, 1, 0);

@@ -34,12 +34,13 @@ final class SkepMember implements Member {
     this.daemon = daemon;
   }
 
-  static SkepMember start(
+  /** Starts the host and its engine, but not the daemon. */
+  static SkepMember prepare(
       Lan lan, String name, int stateMegabytes, Function<EngineHost, String[]> options) {
     EngineHost host = EngineHost.start(name, lan, stateMegabytes == 0 ? "" : STATE, stateMegabytes);
     SkepDaemon daemon =
         SkepDaemon.prepared(host, host.folder().resolve(STATE), options.apply(host));
-    if (!name.startsWith("m") || Boolean.getBoolean(AS_INSTALLED)) {
+    if (name.matches("w\\d+") || Boolean.getBoolean(AS_INSTALLED)) {
       daemon.asInstalled();
     }
     String launcher = System.getProperty(LAUNCHER);
@@ -48,9 +49,7 @@ final class SkepMember implements Member {
     } else if (Boolean.getBoolean(AS_INSTALLED)) {
       daemon.environment("LD_LIBRARY_PATH", unpackRocksDb(host.folder()).toString());
     }
-    SkepMember member = new SkepMember(host, daemon);
-    member.start();
-    return member;
+    return new SkepMember(host, daemon);
   }
 
   /** A package has this library as a file, while a checkout unpacks it at each start. */

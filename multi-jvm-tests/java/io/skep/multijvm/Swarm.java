@@ -10,7 +10,10 @@ import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
+import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +25,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** A swarm of hosts on one LAN, made by the stock {@code docker} command. */
+/**
+ * A swarm of hosts on one LAN, made by the stock {@code docker} command. A member is found by its
+ * name, or by its number in the order of the names.
+ */
 final class Swarm implements AutoCloseable {
 
+  /** The timeout of requests, which faults may leave without an answer. */
   static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** The size of each member's disk in memory; with 0 its state is on the machine's disk. */
@@ -37,6 +46,8 @@ final class Swarm implements AutoCloseable {
   private final Lan lan = Lan.start();
   private final Map<String, Member> members = new ConcurrentSkipListMap<>();
   private final Optional<CassandraCluster> cluster;
+  private int stateMegabytes = STATE_MEGABYTES;
+  private List<String> settings = List.of();
 
   private Swarm(Member.Kind kind, Function<Lan, Optional<CassandraCluster>> cassandraCluster) {
     this.kind = kind;
@@ -51,7 +62,29 @@ final class Swarm implements AutoCloseable {
     return start(new Swarm(kind, lan -> Optional.empty()), managers, workers);
   }
 
-  /** The same with the events in Cassandra nodes of its own, which ask for TLS and a password. */
+  /**
+   * Starts one manager and workers, named PREFIX0 and so on, with these lines of settings. Their
+   * data directories are on the machine's disk, where a test can read them.
+   */
+  static Swarm start(String prefix, int count, String... settings) {
+    Swarm swarm = new Swarm(Member.Kind.SKEP, lan -> Optional.empty());
+    swarm.stateMegabytes = 0;
+    swarm.settings = List.of(settings);
+    return swarm.form(IntStream.range(0, count).mapToObj(i -> prefix + i).toList(), 1);
+  }
+
+  /** Starts the hosts only, for a test that chooses how their daemons start. */
+  static Swarm ofHosts(Member.Kind kind, String... names) {
+    Swarm swarm = new Swarm(kind, lan -> Optional.empty());
+    swarm.stateMegabytes = 0;
+    Stream.of(names).forEach(name -> swarm.members.put(name, swarm.prepare(name)));
+    return swarm;
+  }
+
+  /**
+   * The same as {@link #start} with the events in Cassandra nodes of its own, which ask for TLS and
+   * a password.
+   */
   static Swarm onCassandraCluster(int nodes, int managers, int workers) {
     return onCassandraCluster(nodes, Access.TLS_AND_PASSWORD, managers, workers);
   }
@@ -64,46 +97,63 @@ final class Swarm implements AutoCloseable {
   }
 
   private static Swarm start(Swarm swarm, int managers, int workers) {
+    return swarm.form(
+        Stream.concat(
+                IntStream.rangeClosed(1, managers).mapToObj(i -> "m" + i),
+                IntStream.rangeClosed(1, workers).mapToObj(i -> "w" + i))
+            .toList(),
+        managers);
+  }
+
+  private Swarm form(List<String> names, int managers) {
     try {
-      List<String> names = new ArrayList<>();
-      for (int i = 1; i <= managers; i++) {
-        names.add("m" + i);
+      names.forEach(lan::address); // so that addresses follow the order of the names
+      together(names, this::boot);
+      init();
+      for (int i = 1; i < names.size(); i++) {
+        join(names.get(i), i < managers ? "manager" : "worker", members().getFirst());
       }
-      for (int i = 1; i <= workers; i++) {
-        names.add("w" + i);
-      }
-      swarm.boot(names);
-      Member first = swarm.member("m1");
-      String address = first.host().address();
-      swarm
-          .docker(first)
-          .ok("swarm", "init", "--advertise-addr", address, "--listen-addr", address + ":2377");
-      for (String name : names.subList(1, names.size())) {
-        swarm.join(name, name.startsWith("m") ? "manager" : "worker", first);
-      }
-      return swarm;
+      return this;
     } catch (RuntimeException | Error e) {
-      Evidence.keep(swarm, List.of()).forEach(System.out::println);
-      swarm.close();
+      Evidence.keep(this, List.of()).forEach(System.out::println);
+      close();
       throw e;
     }
   }
 
-  private void boot(List<String> names) {
-    names.forEach(lan::address); // so that addresses follow the order of the names
-    together(names, this::boot);
+  /** Creates the swarm on the first member. */
+  void init() {
+    docker(0).ok("swarm", "init", "--advertise-addr", host(0).address());
   }
 
   /** Starts a further host that is in no swarm yet. */
   Member boot(String name) {
-    Member member =
-        switch (kind) {
-          case SKEP -> SkepMember.start(lan, name, STATE_MEGABYTES, host -> new String[0]);
-          case CASSANDRA -> SkepMember.start(lan, name, STATE_MEGABYTES, this::cassandraOptions);
-          case DOCKER -> DockerMember.start(lan, name, STATE_MEGABYTES);
-        };
+    Member member = prepare(name);
     members.put(name, member);
+    if (kind.isSkep()) {
+      member.start();
+    }
     return member;
+  }
+
+  private Member prepare(String name) {
+    return switch (kind) {
+      case SKEP -> SkepMember.prepare(lan, name, stateMegabytes, this::options);
+      case CASSANDRA -> SkepMember.prepare(lan, name, stateMegabytes, this::cassandraOptions);
+      case DOCKER -> DockerMember.start(lan, name, stateMegabytes);
+    };
+  }
+
+  private String[] options(EngineHost host) {
+    try {
+      return settings.isEmpty()
+          ? new String[0]
+          : new String[] {
+            "--config", "" + Files.write(host.folder().resolve("skep.conf"), settings)
+          };
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private String[] cassandraOptions(EngineHost host) {
@@ -114,29 +164,23 @@ final class Swarm implements AutoCloseable {
 
   /** Lets a host join; returns once a manager shows it ready. */
   void join(String name, String role, Member through) {
-    Ran joined = askToJoin(name, docker(through).ok("swarm", "join-token", "-q", role), through);
-    if (!joined.err().contains("will continue in the background")) {
-      joined.orThrow();
-    }
-    await(name + " to be ready")
-        .ignoreException(IOException.class)
-        .until(() -> node(through, name).filter(Node::isReady).isPresent());
+    docker(member(name)).join(docker(through), role, joinArguments(name, through));
   }
 
-  /** Runs {@code docker swarm join} on a host. */
+  /** Makes a host a worker, through the first member. */
+  void join(int number) {
+    join(host(number).name(), "worker", members().getFirst());
+  }
+
+  /** Runs {@code docker swarm join} on a host, whatever comes of it. */
   Ran askToJoin(String name, String token, Member through) {
-    String address = member(name).host().address();
-    return docker(member(name))
-        .run(
-            "swarm",
-            "join",
-            "--token",
-            token,
-            "--advertise-addr",
-            address,
-            "--listen-addr",
-            address + ":2377",
-            through.host().address() + ":2377");
+    return docker(member(name)).askToJoin(token, joinArguments(name, through));
+  }
+
+  private String[] joinArguments(String name, Member through) {
+    return new String[] {
+      "--advertise-addr", member(name).host().address(), through.host().address() + ":2377"
+    };
   }
 
   /** Forgets a host that is to be in the swarm no more, and ends it. */
@@ -175,6 +219,31 @@ final class Swarm implements AutoCloseable {
 
   Member member(String name) {
     return members.get(name);
+  }
+
+  EngineHost host(int number) {
+    return hosts().get(number);
+  }
+
+  List<EngineHost> hosts() {
+    return members.values().stream().map(Member::host).toList();
+  }
+
+  SkepDaemon daemon(int number) {
+    return daemons().get(number);
+  }
+
+  List<SkepDaemon> daemons() {
+    return members.values().stream().map(member -> ((SkepMember) member).daemon()).toList();
+  }
+
+  /** Runs a shell script on a host. */
+  Ran run(int number, String script) {
+    return members().get(number).shell(script);
+  }
+
+  DockerCli docker(int number) {
+    return docker(members().get(number));
   }
 
   DockerCli docker(Member member) {

@@ -173,8 +173,7 @@ final class SystemdUnitTest {
   private static void deploy(Lan lan, SystemdHost manager, SystemdHost worker) {
     String address = lan.address("unit0");
     manager.run(SWARM + "docker swarm init --advertise-addr " + address).orThrow();
-    String token = manager.run(SWARM + "docker swarm join-token -q worker").orThrow().strip();
-    worker.run(SWARM + "docker swarm join --token %s %s:2377".formatted(token, address)).orThrow();
+    worker.skep().join(manager.skep(), "worker", address);
     String services =
         """
         docker network create -d overlay back

@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.model.Default;
 import io.skep.model.Release;
 import io.skep.node.StoredDefaults;
-import io.skep.testbed.CassandraHost;
 import io.skep.testbed.DockerCli;
-import io.skep.testbed.EngineHost;
-import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
@@ -24,9 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +33,7 @@ public final class Upgrade {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final int WORKER = 3;
 
-  private final HostSwarm swarm;
+  private final Swarm swarm;
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final AtomicInteger sent = new AtomicInteger();
 
@@ -47,7 +42,7 @@ public final class Upgrade {
 
   private volatile int away;
 
-  private Upgrade(HostSwarm swarm) {
+  private Upgrade(Swarm swarm) {
     this.swarm = swarm;
   }
 
@@ -62,21 +57,8 @@ public final class Upgrade {
       NetworkUpgrade.run(Path.of(arguments[0]).toAbsolutePath());
       return;
     }
-    Lan lan = Lan.start();
-    Function<EngineHost, String[]> options =
-        journal.equals("cassandra") ? onCassandra(lan) : _ -> new String[0];
-    List<EngineHost> hosts =
-        Stream.of("m0", "m1", "m2", "w").map(name -> EngineHost.start(name, lan, "", 0)).toList();
-    try (HostSwarm swarm =
-        new HostSwarm(
-            lan,
-            hosts,
-            hosts.stream()
-                .map(
-                    host ->
-                        SkepDaemon.prepared(
-                            host, host.folder().resolve("data"), options.apply(host)))
-                .toList())) {
+    Member.Kind kind = journal.equals("cassandra") ? Member.Kind.CASSANDRA : Member.Kind.SKEP;
+    try (Swarm swarm = Swarm.ofHosts(kind, "m0", "m1", "m2", "w")) {
       try {
         new Upgrade(swarm).run(Path.of(arguments[0]).toAbsolutePath());
       } catch (RuntimeException | AssertionError e) {
@@ -87,7 +69,7 @@ public final class Upgrade {
   }
 
   /** The logs are deleted with the hosts. */
-  private static void printLogs(HostSwarm swarm) {
+  private static void printLogs(Swarm swarm) {
     for (int node = 0; node <= WORKER; node++) {
       try {
         OUT.printf("== %s%n%s", swarm.host(node).name(), swarm.daemon(node).log());
@@ -95,12 +77,6 @@ public final class Upgrade {
         OUT.println("no log: " + e.getMessage());
       }
     }
-  }
-
-  private static Function<EngineHost, String[]> onCassandra(Lan lan) {
-    String address = CassandraHost.shared().plug(lan);
-    String keyspace = CassandraHost.keyspace();
-    return host -> CassandraHost.options(host, address, keyspace);
   }
 
   private void run(Path previous) {
@@ -114,7 +90,7 @@ public final class Upgrade {
     }
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
     swarm.docker(0).ok("swarm", "update", "--dispatcher-heartbeat", "1m");
-    List.of(1, 2, WORKER).forEach(this::join);
+    List.of(1, 2, WORKER).forEach(swarm::join);
     List.of("m1", "m2").forEach(this::promote);
     awaitWell();
     swarm
@@ -179,19 +155,6 @@ public final class Upgrade {
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost%s%n",
         acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
-  }
-
-  /** A release without its start-up cache can take longer to join than the client waits. */
-  private void join(int node) {
-    String token = swarm.docker(0).ok("swarm", "join-token", "-q", "worker");
-    String own = swarm.host(node).address();
-    String manager = swarm.host(0).address() + ":2377";
-    DockerCli docker = swarm.docker(node);
-    Ran joined = docker.run("swarm", "join", "--token", token, "--advertise-addr", own, manager);
-    if (!joined.err().contains("will continue in the background")) {
-      joined.orThrow();
-    }
-    await().until(() -> docker.ok("info", "-f", "{{.Swarm.LocalNodeState}}").equals("active"));
   }
 
   /** Promotes one at a time: on a busy machine, releases have left one of two a worker for long. */

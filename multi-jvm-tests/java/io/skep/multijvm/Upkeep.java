@@ -157,11 +157,7 @@ final class Upkeep {
     done.add("as " + role);
     Member through = manager();
     String token = run(through, "swarm", "join-token", "-q", role).orThrow().strip();
-    String own = host.host().address();
-    List<String> words = new ArrayList<>(List.of("swarm", "join", "--token", token));
-    words.addAll(List.of("--advertise-addr", own, "--listen-addr", own + ":2377"));
-    words.add(through.host().address() + ":2377");
-    Ran joined = run(host, words.toArray(String[]::new));
+    Ran joined = swarm.askToJoin(host.name(), token, through);
     if (joined.exit() != 0) {
       done.add("said: " + joined.err().strip());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.multijvm.laws.History;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import io.skep.testbed.csi.Rpc;
 import io.skep.testbed.csi.TestDriver;
 import io.skep.tiers.Divisible;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Tag("exhaustive")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@RealTimeouts
 final class VolumeChaosTest {
   private static final long SEED = Long.getLong("skep.seed", 20_261_229L);
   private static final List<String> VOLUMES = List.of("left", "right");

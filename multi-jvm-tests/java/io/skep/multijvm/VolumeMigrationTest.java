@@ -15,16 +15,13 @@ import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster volume moves from a real Docker Swarm to Skep, where a stack then uses it. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class VolumeMigrationTest {
   private static final int FIRST_MINOR_VERSION = 42;
 

@@ -2,8 +2,6 @@ package io.skep.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.json.PlainJson;
-import io.skep.testbed.EngineHost;
-import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
@@ -38,13 +36,13 @@ public final class VolumeMoveBench {
               "100,000 files of 4 KiB",
               "for d in $(seq 200); do mkdir $d; head -c 2000K /dev/urandom | split -b 4K - $d/; done"));
 
-  private final HostSwarm swarm;
+  private final Swarm swarm;
   private final String key;
 
   /** The host that has the volume; 1 or 2. */
   private int from = 1;
 
-  private VolumeMoveBench(HostSwarm swarm) {
+  private VolumeMoveBench(Swarm swarm) {
     this.swarm = swarm;
     this.key = swarm.host(0).folder() + "/key";
   }
@@ -52,11 +50,9 @@ public final class VolumeMoveBench {
   /** By default three rounds for each volume; a part of a name, such as KiB, selects one. */
   public static void main(String[] arguments) throws IOException {
     int rounds = arguments.length == 0 ? 3 : Integer.parseInt(arguments[0]);
-    try (HostSwarm swarm = new HostSwarm(Lan.start(), new ArrayList<>(), new ArrayList<>())) {
+    try (Swarm swarm = Swarm.ofHosts(Member.Kind.SKEP, "volumes0", "volumes1", "volumes2")) {
       for (int number = 0; number < 3; number++) {
-        EngineHost host = EngineHost.start("volumes" + number, swarm.lan(), "", 0);
-        swarm.hosts().add(host);
-        swarm.daemons().add(SkepDaemon.prepared(host, host.folder().resolve("skep")));
+
         swarm.daemon(number).asInstalled();
         swarm.daemon(number).restart();
       }
@@ -76,7 +72,7 @@ public final class VolumeMoveBench {
         0,
         "ssh-keygen -q -t ed25519 -N '' -f %1$s; echo \"* $(cat %1$s.pub)\" >%1$s.known"
             .formatted(key));
-    swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
+    swarm.init();
     for (int worker = 1; worker <= 2; worker++) {
       swarm.join(worker);
       swarm.daemon(worker).stop();

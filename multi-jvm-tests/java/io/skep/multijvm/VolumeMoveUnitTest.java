@@ -44,8 +44,7 @@ final class VolumeMoveUnitTest {
                   + "docker service create -q --no-resolve-image --name db --stop-signal KILL"
                   + " --mount src=data,dst=/data busybox sleep 9999")
           .orThrow();
-      String token = from.run(SWARM + "docker swarm join-token -q worker").orThrow().strip();
-      to.run(SWARM + "docker swarm join --token %s %s:2377".formatted(token, address)).orThrow();
+      to.skep().join(from.skep(), "worker", address);
       Path original = from.root().resolve("var/lib/docker/volumes/data/_data");
       Listing.run(
           original,

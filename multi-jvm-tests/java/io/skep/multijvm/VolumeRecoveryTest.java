@@ -10,17 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cluster volumes after the recoveries that may lose events. */
 @EngineTest
 @Tag("multihost")
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class VolumeRecoveryTest {
   private static final String MOUNT = "--mount=type=cluster,dst=/data,src=data";
   private static final String NOTE_HOST = "hostname >>/data/hosts";

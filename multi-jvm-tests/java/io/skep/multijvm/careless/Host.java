@@ -25,14 +25,11 @@ import java.util.stream.Stream;
 final class Host implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Nodes are ready again at once, and a busy machine causes no elections. */
+  /** Nodes are ready again at once. */
   private static final String SETTINGS =
       """
       skep.nodes.hold-first = 100ms
       skep.nodes.hold-most = 100ms
-      skep.raft-journal.election-timeout = 3s
-      skep.leader-wait = 30s
-      skep.practice-writes = 0
       skep.usage.enabled = false
       """;
 

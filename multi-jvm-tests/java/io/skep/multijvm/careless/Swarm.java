@@ -96,15 +96,9 @@ final class Swarm implements AutoCloseable {
 
   void join(Host host, Host through, Socket socket) {
     String role = managers().contains(host) ? "manager" : "worker";
-    String token = through.docker(socket).ok("swarm", "join-token", "-q", role);
     String own = host.machine().address();
-    String target = through.machine().address() + ":2377";
-    Ran joined =
-        host.docker(socket).run("swarm", "join", "--token", token, "--advertise-addr", own, target);
-    if (!joined.err().contains("will continue in the background")) {
-      joined.orThrow();
-    }
-    Waits.until(host + " has joined", () -> isReady(host, through, socket));
+    host.docker(socket)
+        .join(through.docker(socket), role, "--advertise-addr", own, through.machine().address());
   }
 
   /** Returns the ID under which the host is in Skep's swarm. */
@@ -113,7 +107,7 @@ final class Swarm implements AutoCloseable {
   }
 
   void awaitReady(Host host) {
-    Waits.until(host + " is ready", () -> isReady(host, manager(), Socket.SKEP));
+    Waits.until(host + " is ready", () -> isReady(host));
   }
 
   void awaitDown(Host host) {
@@ -128,9 +122,8 @@ final class Swarm implements AutoCloseable {
         && !node.at("/Status/State").asText().equals("down");
   }
 
-  private static boolean isReady(Host host, Host asked, Socket socket) {
-    String id = host.get(socket, "/info").at("/Swarm/NodeID").asText();
-    JsonNode node = asked.get(socket, "/nodes/" + id);
+  private boolean isReady(Host host) {
+    JsonNode node = manager().get(Socket.SKEP, "/nodes/" + nodeId(host));
     return node.at("/Status/State").asText().equals("ready")
         && (node.at("/Spec/Role").asText().equals("worker")
             || node.at("/ManagerStatus/Reachability").asText().equals("reachable"));

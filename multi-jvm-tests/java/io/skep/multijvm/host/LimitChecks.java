@@ -1,5 +1,6 @@
 package io.skep.multijvm.host;
 
+
 import static io.skep.multijvm.host.Site.VM;
 import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -83,7 +84,7 @@ record LimitChecks(Site site) {
     String socket = site.daemon().uri().getPath();
     String url = "http://localhost/skep/v1/services/limited/usage?seconds=60";
     List<String> request = List.of("curl", "-sSf", "--noproxy", "*", "--unix-socket", socket, url);
-    JsonNode usage = new ObjectMapper().readTree(Ran.of(Site.LIMIT, request).orThrow());
+    JsonNode usage = new ObjectMapper().readTree(Ran.of(request).orThrow());
     assertThat(usage.path("missing")).isEmpty();
     assertThat(usage.at("/series/0/cpu"))
         .as("%s", usage)

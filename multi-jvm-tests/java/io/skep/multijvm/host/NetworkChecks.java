@@ -1,5 +1,6 @@
 package io.skep.multijvm.host;
 
+
 import static io.skep.multijvm.host.Site.MANAGER;
 import static io.skep.multijvm.host.Site.VM;
 import static io.skep.testbed.Wait.eventually;
@@ -75,7 +76,7 @@ record NetworkChecks(Site site) {
 
   /** An emulated node may answer too late, so a complaint counts only if it stays. */
   private void netCheck() {
-    Ran check = site.daemon().skep(Site.LIMIT, "net", "check");
+    Ran check = site.daemon().skep("net", "check");
     if (check.exit() != 0) {
       site.say(check.toString());
     }

@@ -1,5 +1,6 @@
 package io.skep.multijvm.host;
 
+
 import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class Site implements AutoCloseable {
   static final String MANAGER = "manager";
   static final String VM = "vm";
-  static final Duration LIMIT = VirtualHost.LIMIT;
 
   private final long began = System.nanoTime();
   private final String title;
@@ -46,7 +46,7 @@ final class Site implements AutoCloseable {
     daemon = SkepDaemon.start(manager);
     prepare();
     say("installation of " + deb.getFileName());
-    Ran.of(LIMIT, vm.shell("cat >skep.deb").redirectInput(deb.toFile())).orThrow();
+    Ran.of(vm.shell("cat >skep.deb").redirectInput(deb.toFile())).orThrow();
     vm.run("dpkg -i skep.deb; systemctl status skep").orThrow();
     join(vm.skep());
   }
@@ -68,13 +68,7 @@ final class Site implements AutoCloseable {
   private void join(DockerCli worker) {
     say("join");
     swarm().ok("swarm", "init", "--advertise-addr", address(MANAGER));
-    String token = swarm().ok("swarm", "join-token", "-q", "worker");
-    Ran join = worker.run("swarm", "join", "--token", token, address(MANAGER) + ":2377");
-    // Both programs answer so after 20 s.
-    if (!join.err().contains("will continue in the background")) {
-      join.orThrow();
-    }
-    eventually(() -> assertThat(docker("node ls --format {{.Status}}")).isEqualTo("Ready\nReady"));
+    worker.join(swarm(), "worker", address(MANAGER));
   }
 
   Profile profile() {

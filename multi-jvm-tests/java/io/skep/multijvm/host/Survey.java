@@ -1,5 +1,6 @@
 package io.skep.multijvm.host;
 
+
 import static io.skep.multijvm.host.Site.MANAGER;
 import static io.skep.multijvm.host.Site.VM;
 import static io.skep.testbed.Wait.eventually;
@@ -202,7 +203,7 @@ final class Survey {
     eventually(() -> assertThat(site.engine(VM).lines("ps", "-aq")).isEmpty());
     ProcessBuilder removal = site.swarm().prepare("network", "rm", "ingress");
     removal.command().addAll(0, List.of("sh", "-c", "echo y | \"$@\"", "confirmed"));
-    eventually(() -> Ran.of(Site.LIMIT, removal).orThrow());
+    eventually(() -> Ran.of(removal).orThrow());
     for (String each : List.of(VM, MANAGER)) {
       eventually(() -> assertThat(site.engine(each).ok("network", "ls")).doesNotContain("ingress"));
     }

@@ -13,11 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Compares what containers see on Docker Swarm and on Skep: interfaces, routes, their own address,
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class SurroundingsLikeSwarmTest {
   private static final List<String> OTHERWISE =
       List.of(

@@ -36,11 +36,7 @@ final class TwoHosts {
     DockerCli manager = nodes.getFirst();
     String address = hosts.getFirst().address();
     manager.ok("swarm", "init", "--advertise-addr", address);
-    String token = manager.ok("swarm", "join-token", "-q", "worker");
-    String own = hosts.getLast().address();
-    nodes
-        .getLast()
-        .ok("swarm", "join", "--token", token, "--advertise-addr", own, address + ":2377");
+    nodes.getLast().join(manager, "worker", "--advertise-addr", hosts.getLast().address(), address);
   }
 
   /** Asks until the answers are the same twice, and leaves them in {@code target/NAME.txt}. */

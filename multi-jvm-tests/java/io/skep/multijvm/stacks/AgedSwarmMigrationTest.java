@@ -20,7 +20,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -190,7 +189,9 @@ final class AgedSwarmMigrationTest {
   }
 
   private void awaitUpdate(String name) {
+    // An update is shown only a moment after the command that starts it.
     await()
+        .during(Duration.ofSeconds(2))
         .until(
             () ->
                 !docker("service inspect " + name)
@@ -265,15 +266,7 @@ final class AgedSwarmMigrationTest {
   }
 
   private Map<String, Long> steady() {
-    AtomicReference<Map<String, Long>> last = new AtomicReference<>(Map.of());
-    await()
-        .during(STEADY)
-        .until(
-            () -> {
-              Map<String, Long> now = running();
-              return now.equals(last.getAndSet(now));
-            });
-    return last.get();
+    return await().untilSteady(STEADY, this::running);
   }
 
   private long jobRuns() throws IOException {

@@ -48,9 +48,7 @@ final class MovingSwarm implements AutoCloseable {
     init.addAll(List.of(options));
     docker().ok(init.toArray(String[]::new));
     for (String name : others()) {
-      String token =
-          docker().ok("swarm", "join-token", "-q", name.startsWith("m") ? "manager" : "worker");
-      engine(name).ok("swarm", "join", "--token", token, address(first()));
+      engine(name).join(docker(), name.startsWith("m") ? "manager" : "worker", address(first()));
     }
     updateNode(names.get(Math.min(1, names.size() - 1)), "--label-add=storage=true");
     Threads.each(

@@ -9,17 +9,14 @@ import io.skep.testbed.Ran;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** {@code skep migrate back} returns no database to an empty volume, in any order of the hosts. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ReturnWithDataTest {
 
   /** Longer than Skep takes to find a node down, and to start a {@link #IMPATIENT} slot empty. */

@@ -45,27 +45,17 @@ final class Site implements AutoCloseable {
           images.load(name, host(name).engine());
         });
     manager().ok("swarm", "init", "--advertise-addr", lan.address(MANAGER));
-    String token = manager().ok("swarm", "join-token", "-q", "worker");
-    String manager = lan.address(MANAGER) + ":2377";
     Threads.each(
         WORKERS,
         name ->
             host(name)
                 .swarm()
-                .ok(
-                    "swarm",
-                    "join",
-                    "--token",
-                    token,
+                .join(
+                    manager(),
+                    "worker",
                     "--advertise-addr",
                     lan.address(name),
-                    manager));
-    await("three ready nodes")
-        .until(
-            () ->
-                manager()
-                    .lines("node", "ls", "--format", "{{.Status}}")
-                    .equals(List.of("Ready", "Ready", "Ready")));
+                    lan.address(MANAGER)));
     updateNode(TROUBLED, "--label-add=storage=true");
   }
 

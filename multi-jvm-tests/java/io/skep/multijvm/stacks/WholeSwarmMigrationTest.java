@@ -294,14 +294,7 @@ final class WholeSwarmMigrationTest {
       swarm.docker().ok("swarm", "leave", "--force");
       assertThat(swarm.daemon("w1").skep("import-swarm", from).err())
           .contains("is no manager of a Docker Swarm");
-      swarm
-          .skep()
-          .run(
-              "swarm",
-              "join",
-              "--token",
-              skep.ok("swarm", "join-token", "-q", "worker"),
-              swarm.address("w1"));
+      swarm.skep().join(skep, "worker", swarm.address("w1"));
       assertThat(page(swarm, "w1")).isEqualTo("row row 68 00 ff 0a");
       assertThat(swarm.slots("db")).containsExactly("1@m1");
     }

@@ -41,15 +41,10 @@ final class SourceToHttpsTest {
   private static final String DEPLOY = "skep deploy --build --yes notes";
 
   /**
-   * A busy machine stalls the leader for seconds, and only the test is to end its term. It also
-   * restarts a daemon so slowly that its node would count as down, which ends a move.
+   * A busy machine restarts a daemon so slowly that its node would count as down, which ends a
+   * move.
    */
-  private static final String SETTINGS =
-      """
-      skep.raft-journal.election-timeout = 5s
-      skep.leader-wait = 30s
-      skep.nodes.restart-grace = 4m
-      """;
+  private static final String SETTINGS = "skep.nodes.restart-grace = 4m";
 
   private static final String SSHD =
       """
@@ -94,12 +89,8 @@ final class SourceToHttpsTest {
     Reader.HOSTS.parallelStream().forEach(name -> start(lan, name));
     EngineHost first = host("host1");
     swarm().ok("swarm", "init", "--advertise-addr", first.address());
-    String token = swarm().ok("swarm", "join-token", "-q", "manager").strip();
     for (String name : List.of("host2", "host3")) {
-      DockerCli joining = daemon(name).docker();
-      // On a busy machine, a join goes on after its client has stopped waiting.
-      var _ = joining.run("swarm", "join", "--token", token, first.address() + ":2377");
-      await().until(() -> joining.run("node", "ls").exit() == 0);
+      daemon(name).docker().join(swarm(), "manager", first.address());
     }
     Files.writeString(first.folder().resolve("keys"), laptop.publicKey());
     String context =

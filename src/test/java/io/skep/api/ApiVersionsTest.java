@@ -16,11 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How clients with different versions of the API see the objects of a swarm. */
-@Timeout(30)
 final class ApiVersionsTest {
   private static final String DIGEST = "sha256:" + "ab".repeat(32);
 

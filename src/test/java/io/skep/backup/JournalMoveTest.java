@@ -16,9 +16,9 @@ import io.skep.journal.cassandra.CassandraSettings;
 import io.skep.model.NodeId;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
+import io.skep.testbed.TestSettings;
 import io.skep.testbed.Wait;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cassandra")
 @Tag("exhaustive")
 final class JournalMoveTest {
-  private final Settings raft = Settings.load(null);
+  private final Settings raft = TestSettings.of();
 
   @TempDir Path folder;
 
@@ -45,7 +45,7 @@ final class JournalMoveTest {
         CassandraSettings.own(CassandraServer.shared(), CassandraSettings.keyspace())
             .root()
             .render(ConfigRenderOptions.concise());
-    cassandra = Settings.load(Files.writeString(folder.resolve("skep.conf"), own));
+    cassandra = TestSettings.of(own);
   }
 
   @Test

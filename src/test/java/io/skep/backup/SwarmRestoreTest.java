@@ -23,6 +23,7 @@ import io.skep.node.StartupException;
 import io.skep.orchestrator.volume.VolumeCalls;
 import io.skep.state.SwarmView;
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.TestSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A swarm that was restored from a moment has what the old one had then, and is apart from it. */
 @Tag("integration")
 final class SwarmRestoreTest {
-  private final Settings settings = Settings.load(null);
+  private final Settings settings = TestSettings.of();
 
   @TempDir Path folder;
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 final class LongServiceTest {
   private static final String RETENTION = "skep.retention.age = 1s\nskep.api.key-memory = 1s";
-  private static final String PATIENT = "skep.raft-journal.election-timeout = 3s";
   private static final String WEB = "/skep/v1/services/web/revisions";
 
   @TempDir Path folder;
@@ -87,15 +86,9 @@ final class LongServiceTest {
   void afterTheRetentionARestartANewManagerAndARestoreAgree() throws IOException {
     JsonNode web = retained("");
     requireRestored(web);
-    try (LocalDaemon daemon = daemon(PATIENT);
-        LocalDaemon joined = new LocalDaemon(folder.resolve("second"), PATIENT)) {
-      String request =
-          """
-          {"ListenAddr":"127.0.0.1:%d","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":%s}\
-          """
-              .formatted(FreePorts.next(), address, daemon.get("/swarm").at("/JoinTokens/Manager"));
-      // On a busy machine the answer is a timeout, and the join goes on.
-      var _ = joined.skep("api", "POST", "/swarm/join", "-d", request);
+    try (LocalDaemon daemon = daemon("");
+        LocalDaemon joined = new LocalDaemon(folder.resolve("second"))) {
+      joined.join(daemon, address, "Manager");
       await().ignoreExceptions().untilAsserted(() -> requireThinned(joined, web));
     }
   }

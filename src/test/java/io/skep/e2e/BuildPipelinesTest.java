@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class BuildPipelinesTest {
   /** A build with HOLD waits for a connection, so that others can act in the meantime. */
   private static final String PROJECT =

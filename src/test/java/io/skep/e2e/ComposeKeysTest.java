@@ -10,16 +10,13 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a Compose file that Docker Swarm has no field for, on a real engine. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class ComposeKeysTest {
   private static final String FILE =
       """

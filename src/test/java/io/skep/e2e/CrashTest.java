@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Kills the daemon by {@code kill -9} at random moments of a workload, including its start. {@code
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class CrashTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_260_101L);

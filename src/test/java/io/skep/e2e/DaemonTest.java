@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The daemon as a process: start, stop and restart. */
 @EngineTest
+@RealTimeouts
+@Tag("alone")
 final class DaemonTest {
 
   @Test

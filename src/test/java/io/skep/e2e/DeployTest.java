@@ -15,16 +15,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code skep deploy} as a user runs it, on a real engine. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DeployTest {
   private static final String STACK =
       """

@@ -18,17 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** On a real engine, a slot has one writer, and a task that is held up says why. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 7, unit = TimeUnit.MINUTES)
 final class HeldTasksTest {
   private static final String CREATE =
       "service create -d --no-resolve-image --stop-grace-period 2s --name ";

@@ -65,8 +65,7 @@ final class ImageCleanupTest {
   }
 
   private void fillAfterReleases() throws IOException {
-    Path config =
-        Files.writeString(host.folder().resolve("skep.conf"), "skep.practice-writes = 0\n");
+    Path config = Files.writeString(host.folder().resolve("skep.conf"), "");
     try (SkepDaemon daemon = SkepDaemon.start(host, "--config", config.toString())) {
       docker = daemon.docker();
       docker.ok("swarm", "init", "--advertise-addr", "127.0.0.1", "--task-history-limit", "0");

@@ -11,13 +11,10 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A service with data keeps the host's image while its tag moves, on a real engine. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KeptImageTest {
 
   private static String project(String image) {

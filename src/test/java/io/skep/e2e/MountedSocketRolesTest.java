@@ -25,10 +25,7 @@ final class MountedSocketRolesTest {
       SkepDaemon leader = SkepDaemon.start(first);
       DockerCli docker = leader.docker();
       docker.ok("swarm", "init", "--advertise-addr", first.address());
-      String token = docker.ok("swarm", "join-token", "-q", "worker");
-      SkepDaemon.start(second)
-          .docker()
-          .ok("swarm", "join", "--token", token, first.address() + ":2377");
+      SkepDaemon.start(second).docker().join(docker, "worker", first.address());
       leader.skep("access", "enable").orThrow();
       leader.skep("access", "role", "nodes", "read:node,service").orThrow();
       String role = MOUNT + " --label io.skep.socket.role=";

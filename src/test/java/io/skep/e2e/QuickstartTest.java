@@ -12,11 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The first command of a new user. */
 @EngineTest
@@ -50,7 +48,6 @@ final class QuickstartTest {
 
   @Test
   @Tag("cassandra")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void startsACassandraForTheJournalAndStopsItAgain(EngineHost host) throws Exception {
     Path folder = Files.createTempDirectory(host.folder(), "quick");
     // The host has no network to download them.

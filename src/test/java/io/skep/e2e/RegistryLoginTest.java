@@ -13,13 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Logins for a real registry, whose password changes. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RegistryLoginTest {
 
   private static String service(String name, String image) {

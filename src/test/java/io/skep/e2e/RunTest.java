@@ -11,17 +11,14 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code skep run} on one host with a real engine. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RunTest {
   private static final String STACK =
       """

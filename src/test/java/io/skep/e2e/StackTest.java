@@ -12,17 +12,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys, updates and removes the example of {@code deploy/example} with the stock command. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class StackTest {
   private static final Path EXAMPLE = Path.of("deploy/example");
 

@@ -15,13 +15,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A project that runs under Docker Compose moves to {@code skep deploy}, on a real engine. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class TakeOverTest {
   /** The database notes each start and each graceful end in all of its four kinds of storage. */
   private static final String PROJECT =

@@ -15,18 +15,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** On a real engine, ordinary commands cost a database neither its volume nor its only writer. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class VolumeGateTest {
 
   /** Adds a line to its rows at each start, like a database that is written to. */

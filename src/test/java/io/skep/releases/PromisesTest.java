@@ -73,7 +73,6 @@ final class PromisesTest {
                 folder.resolve("data"),
                 engine.address(),
                 Files.readString(release.file("skep.conf")),
-                "skep.practice-writes = 0",
                 "skep.nodes.quiet = off", // a busy machine must not lose its only node
                 metrics.contains("skep_nodes{}") ? "skep.metrics.nodes-by-state = off" : "");
         Exchanges api = new Exchanges(daemon.host())) {

@@ -10,12 +10,10 @@ import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @EngineTest
 @Tag("integration")
-@Timeout(value = 12, unit = TimeUnit.MINUTES)
 final class ReleaseScriptTest {
   static Stream<Kept> releases() {
     return Kept.all();

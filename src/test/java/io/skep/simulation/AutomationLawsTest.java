@@ -12,11 +12,9 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Automation keeps its laws and those of the rest, whatever users, leaders and clocks do. */
 @Tag("integration")
@@ -48,7 +46,6 @@ final class AutomationLawsTest {
 
   @Test
   @Tag("exhaustive")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void allLawsHoldInEverySituationThatOneOfThemIsAbout() {
     simulate(100, () -> reached.size() == Situation.values().length);
 

@@ -7,10 +7,8 @@ import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Canaries keep their laws and those of the rest, and these laws notice defects. */
 final class CanaryLawsTest {
@@ -56,7 +54,6 @@ final class CanaryLawsTest {
 
   @Test
   @Tag("exhaustive")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void allLawsHoldInRareSituations() {
     assertThat(messages(MANY))
         .contains("not healthy within", "not promoted within", "no canaries needed");
@@ -89,7 +86,6 @@ final class CanaryLawsTest {
 
   @Test
   @Tag("exhaustive")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
     for (var defect : DEFECTS.entrySet()) {
       Object caught =

@@ -19,7 +19,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -61,9 +60,7 @@ public final class LocalDaemon implements AutoCloseable {
       Path data, ListenAddress engine, UnaryOperator<Engine> swap, String... settings)
       throws IOException {
     this.host = "unix://" + data + ".sock";
-    Path config =
-        Files.writeString(
-            Path.of(data + ".conf"), "skep.practice-writes = 0\n" + String.join("\n", settings));
+    Settings loaded = TestSettings.load(Path.of(data + ".conf"), settings);
     this.daemon =
         Daemon.start(
             new DaemonOptions(
@@ -71,7 +68,7 @@ public final class LocalDaemon implements AutoCloseable {
                 List.of(ListenAddress.parse(host)),
                 engine,
                 swap.apply(containers),
-                Settings.load(config),
+                loaded,
                 null,
                 Optional.empty()));
   }
@@ -115,20 +112,22 @@ public final class LocalDaemon implements AutoCloseable {
 
   /** Joins the swarm of a manager as a Worker or Manager. */
   public void join(LocalDaemon manager, String address, String role) {
-    String body =
-        "{'ListenAddr':'127.0.0.1:%d','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':%s}"
-            .formatted(FreePorts.next(), address, manager.get("/swarm").at("/JoinTokens/" + role));
-    Ran joined = skep("api", "POST", "/swarm/join", "-d", body.replace('\'', '"'));
-    if (!joined.err().contains("will continue in the background")) {
-      joined.orThrow();
-      return;
-    }
-    await("the join")
+    String token = manager.get("/swarm").at("/JoinTokens/" + role).asText();
+    join("127.0.0.1:" + FreePorts.next(), address, token);
+    await("the role " + role)
         .until(
-            () -> get("/info").path("Swarm"),
-            swarm ->
-                swarm.path("LocalNodeState").asText().equals("active")
-                    && swarm.path("ControlAvailable").asBoolean() == role.equals("Manager"));
+            () -> get("/info").at("/Swarm/ControlAvailable").asBoolean() == role.equals("Manager"));
+  }
+
+  /** Joins with a token, and waits until this node is a member. */
+  public void join(String listenAddress, String managerAddress, String token) {
+    String body =
+        "{'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':'%s'}"
+            .formatted(listenAddress, managerAddress, token);
+    if (skep("api", "POST", "/swarm/join", "-d", body.replace('\'', '"')).continuesInBackground()) {
+      await("the join")
+          .until(() -> get("/info").at("/Swarm/LocalNodeState").asText(), "active"::equals);
+    }
   }
 
   public Ran skep(String... arguments) {

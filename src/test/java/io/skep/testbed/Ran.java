@@ -64,6 +64,18 @@ public record Ran(List<String> command, int exit, String out, String err) {
     return out;
   }
 
+  /**
+   * Whether this join goes on after its client has stopped waiting, as on a busy machine. Throws if
+   * it has failed.
+   */
+  public boolean continuesInBackground() {
+    boolean continues = (out + err).contains("will continue in the background");
+    if (!continues) {
+      orThrow();
+    }
+    return continues;
+  }
+
   @Override
   public String toString() {
     return String.join(" ", command) + " -> " + exit + "\n" + out + err;

@@ -265,9 +265,19 @@ public final class SkepDaemon implements AutoCloseable {
   }
 
   private ProcessBuilder prepare(URI api) {
+    Map<String, String> variables = new TreeMap<>(environment);
+    int config = options.indexOf("--config");
+    List<String> settings =
+        TestSettings.jvmOptions(config < 0 ? null : Path.of(options.get(config + 1)));
     List<String> command =
         new ArrayList<>(
             launcher != null ? List.of(launcher.toString(), "daemon") : DaemonCommand.of(role()));
+    if (launcher == null) {
+      command.addAll(1, settings);
+    } else if (!settings.isEmpty()) {
+      variables.merge(
+          "SKEP_JAVA_OPTS", String.join(" ", settings), (own, more) -> more + " " + own);
+    }
     command.addAll(List.of("--data-dir", dataFolder().toString(), "--host", api.toString()));
     command.addAll(List.of("--engine", host.engineUri().toString()));
     command.addAll(options);
@@ -275,9 +285,9 @@ public final class SkepDaemon implements AutoCloseable {
     prepared.environment().put("MALLOC_ARENA_MAX", "2"); // like the launcher
     // Set it only for the daemon: nsenter must not get variables that affect the loading of
     // programs.
-    if (!environment.isEmpty()) {
+    if (!variables.isEmpty()) {
       List<String> set = new ArrayList<>(List.of("env"));
-      environment.forEach((name, value) -> set.add(name + "=" + value));
+      variables.forEach((name, value) -> set.add(name + "=" + value));
       int program = prepared.command().size() - command.size();
       prepared.command().addAll(program, set);
     }

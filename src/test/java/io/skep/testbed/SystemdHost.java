@@ -111,6 +111,11 @@ public final class SystemdHost implements Machine, AutoCloseable {
     return new DockerCli(URI.create("unix://" + root().resolve("run/docker.sock")));
   }
 
+  /** Returns the stock client, connected to the daemon of Skep's package. */
+  public DockerCli skep() {
+    return new DockerCli(URI.create("unix://" + root().resolve("run/skep/skep.sock")));
+  }
+
   @Override
   public boolean isOff() {
     return !keeper.isAlive();

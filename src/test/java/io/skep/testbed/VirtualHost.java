@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -20,8 +19,6 @@ import org.awaitility.core.ConditionTimeoutException;
  * only name there is {@code outside.example.test}, with the address 192.0.2.80.
  */
 public final class VirtualHost implements AutoCloseable {
-  /** The timeout of a boot and of each command. */
-  public static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final String name;
   private final Path folder;
@@ -83,7 +80,7 @@ public final class VirtualHost implements AutoCloseable {
     try {
       await().until(this::bootId, id -> !id.isEmpty() && !id.equals(before));
     } catch (ConditionTimeoutException e) {
-      String logs = Ran.of(LIMIT, List.of("sh", "-c", "tail -n 30 " + folder + "/*.log")).out();
+      String logs = Ran.of(List.of("sh", "-c", "tail -n 30 " + folder + "/*.log")).out();
       throw new IllegalStateException(name + " did not boot:\n" + logs, e);
     }
     run("systemctl is-system-running --wait || { systemctl --failed; false; }").orThrow();
@@ -104,12 +101,12 @@ public final class VirtualHost implements AutoCloseable {
   }
 
   private DockerCli client(String socket) {
-    return new DockerCli(URI.create("unix://" + folder.resolve(socket)), LIMIT);
+    return new DockerCli(URI.create("unix://" + folder.resolve(socket)));
   }
 
   /** Runs a shell script on the host, as root. */
   public Ran run(String script) {
-    return Ran.of(LIMIT, shell(script));
+    return Ran.of(shell(script));
   }
 
   /** Prepares a shell script that runs on the host, and ends at its first error. */

@@ -28,13 +28,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls of a secret provider, which is a socket in a folder here. "aHVzaA==" is "hush". */
-@Timeout(120)
 final class SecretPluginsTest {
   private static final Value HUSH = new Value("aHVzaA==");
   private static final List<String> PROVIDER = List.of("docker.secretprovider/1.0");

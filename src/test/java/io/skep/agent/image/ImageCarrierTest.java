@@ -26,13 +26,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Images go from one real engine to another, whole and checked, with either image store. */
 @EngineTest
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ImageCarrierTest {
   private static final int LARGE = 3_000_000;
 

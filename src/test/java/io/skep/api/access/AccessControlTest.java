@@ -33,7 +33,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,11 +52,10 @@ final class AccessControlTest {
 
   @BeforeAll
   static void start() throws IOException {
-    String patient = "skep.raft-journal.election-timeout = 2s";
-    root = new LocalDaemon(folder.resolve("leader"), patient);
+
+    root = new LocalDaemon(folder.resolve("leader"));
     follower =
-        new LocalDaemon(
-            folder.resolve("follower"), patient, "skep.tls.listen = \"127.0.0.1:" + PORT + "\"");
+        new LocalDaemon(folder.resolve("follower"), "skep.tls.listen = \"127.0.0.1:" + PORT + "\"");
     follower.join(root, root.init(), "Manager");
     access("enable");
     access("role team read,logs,create,update,delete,use,exec:service,secret,network:team=a");
@@ -277,7 +275,6 @@ final class AccessControlTest {
   }
 
   @Test
-  @Timeout(120)
   void aRevokedTokenLosesItsStreams() throws IOException {
     JsonNode issued = LocalDaemon.json(access("token viewer --json"));
     HttpRequest follow =

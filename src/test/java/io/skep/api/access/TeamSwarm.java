@@ -60,7 +60,6 @@ final class TeamSwarm implements AutoCloseable {
               folder.resolve("m" + number),
               engines.apply(number),
               setting,
-              "skep.raft-journal.election-timeout = 2s",
               number < count ? "" : "skep.tls.listen = \"127.0.0.1:" + port + "\""));
     }
     root = managers.getFirst();

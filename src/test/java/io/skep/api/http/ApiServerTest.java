@@ -32,13 +32,11 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The HTTP server for the swarm's own routes, as seen by clients on real sockets. */
-@Timeout(30)
 final class ApiServerTest {
   private static final List<ByteString> FEW =
       List.of(ByteString.fromString("one"), ByteString.fromString("two"));

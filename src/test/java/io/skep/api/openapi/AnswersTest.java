@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every operation is sent to real daemons, and every answer is as the document says. */
@@ -58,7 +57,6 @@ final class AnswersTest {
   private CheckedClient api;
 
   @Test
-  @Timeout(900)
   void everyOperationAnswersAsDescribed() throws IOException, GeneralSecurityException {
     try (FakeEngine engine = FakeEngine.start(folder);
         TestDriver driver = TestDriver.start()) {

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tools that others have written accept the document, and make a client of it that works. */
@@ -47,7 +46,6 @@ final class GeneratedClientTest {
   }
 
   @Test
-  @Timeout(600)
   void aGeneratedClientDoesADaysWork() throws IOException {
     String address = "127.0.0.1:" + FreePorts.next();
     try (LocalDaemon manager =

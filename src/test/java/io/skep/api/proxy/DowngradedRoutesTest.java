@@ -23,14 +23,12 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How requests of newer clients (API 1.47) are translated for an engine with API 1.41. */
-@Timeout(30)
 final class DowngradedRoutesTest {
 
   private static final ApiVersion OLD = new ApiVersion(1, 41);

@@ -31,13 +31,11 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The routes about the daemon itself, on a manager with an engine of version 1.41. */
-@Timeout(30)
 final class SystemRoutesTest {
 
   private static final Instant NOW = Instant.ofEpochSecond(2000);

@@ -8,10 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -55,7 +53,6 @@ final class DashboardPicturesTest {
       """;
 
   @Test
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void eachViewFitsItsPicture(@TempDir Path folder) throws IOException, InterruptedException {
     try (ShopSwarm swarm = new ShopSwarm(folder, "manager-1", "worker-1", "worker-2")) {
       stage(swarm);

@@ -59,10 +59,7 @@ final class VolumeRoutesTest {
 
   private static LocalDaemon daemon(String host, Path socket) throws IOException {
     return new LocalDaemon(
-        folder.resolve(host),
-        engine.address(),
-        "skep.raft-journal.election-timeout = 2s",
-        "skep.volumes.drivers = [\"csi=" + socket + "\"]");
+        folder.resolve(host), engine.address(), "skep.volumes.drivers = [\"csi=" + socket + "\"]");
   }
 
   @AfterAll

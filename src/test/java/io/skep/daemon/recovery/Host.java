@@ -84,10 +84,8 @@ final class Host implements AutoCloseable {
     } else if (command.startsWith("skep ")) {
       return api().skep(command.substring("skep ".length()).split(" ")).orThrow();
     } else if (join.matches()) {
-      return post(
-          "/swarm/join",
-          "{%s,'JoinToken':'%s','RemoteAddrs':['%s']}"
-              .formatted(own, join.group(1), join.group(2)));
+      api().join(address, join.group(2), join.group(1));
+      return "";
     } else if (command.matches("docker swarm join-token (worker|manager)")) {
       String role = last.equals("worker") ? "Worker" : "Manager";
       return "docker swarm join --token %s %s"

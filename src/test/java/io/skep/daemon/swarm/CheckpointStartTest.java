@@ -4,8 +4,8 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.daemon.settings.Settings;
 import io.skep.files.Directories;
+import io.skep.testbed.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,8 @@ final class CheckpointStartTest {
     Path settings =
         Files.writeString(folder.resolve("skep.conf"), "skep.checkpoints.distance = 10");
     Path data = folder.resolve("data");
-    try (SwarmMember manager = SwarmMember.founder(data, Settings.load(settings))) {
+    try (SwarmMember manager =
+        SwarmMember.founder(data, TestSettings.of(Files.readString(settings)))) {
       String secret =
           manager.post("/secrets/create", "{\"Name\":\"s\",\"Data\":\"eA==\"}").get("ID").asText();
       for (int service = 0; service < SERVICES; service++) {
@@ -64,7 +65,9 @@ final class CheckpointStartTest {
     Path settings =
         Files.writeString(
             folder.resolve("skep.conf"), "skep.checkpoints { distance = 5, rest = 0 }");
-    try (SwarmMember first = SwarmMember.founder(folder.resolve("first"), Settings.load(settings));
+    try (SwarmMember first =
+            SwarmMember.founder(
+                folder.resolve("first"), TestSettings.of(Files.readString(settings)));
         SwarmMember second = first.joinedBy(folder.resolve("second"), "Manager")) {
       AtomicInteger configs = new AtomicInteger();
       await()

@@ -29,6 +29,7 @@ import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.state.Versioned;
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.TestSettings;
 import io.skep.testbed.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,7 +87,7 @@ public final class SwarmMember implements AutoCloseable {
 
   /** Creates the first manager of a new swarm. */
   public static SwarmMember founder(Path folder) {
-    return founder(folder, Settings.load(null));
+    return founder(folder, TestSettings.of());
   }
 
   /** Creates the first manager of a new swarm, with these settings. */

@@ -13,12 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The journal on three nodes with passwords, and with certificates that hold only addresses. */
 @Tag("cassandra")
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ThreeNodesTest {
   private static final int WRITES = 100;
   private static final String KEYSPACE = CassandraSettings.keyspace();
@@ -26,7 +24,6 @@ final class ThreeNodesTest {
   private static long term;
 
   @BeforeAll
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void start() {
     cluster = CassandraCluster.onLoopback(3, Access.TLS_AND_PASSWORD);
     var config =

@@ -8,18 +8,15 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.cassandra.CassandraCluster.Access;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A write needs a majority of the replicas of both datacenters together, and of no certain one. */
 @Tag("cassandra")
 @Tag("exhaustive")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class TwoDatacentersTest {
   private static CassandraCluster cluster;
   private static CassandraServer west;
@@ -27,7 +24,6 @@ final class TwoDatacentersTest {
   private final String keyspace = CassandraSettings.keyspace();
 
   @BeforeAll
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void start() {
     cluster = CassandraCluster.onLoopback(List.of("east", "east", "west"), Access.OPEN);
     west = cluster.nodes().getLast();

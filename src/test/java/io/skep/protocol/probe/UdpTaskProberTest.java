@@ -25,9 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class UdpTaskProberTest {
   private final AtomicLong nanos = new AtomicLong();
   private final TaskProber prober = new UdpTaskProber(nanos::get);

@@ -9,15 +9,12 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Lan;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Docker's own swarm mode uses the driver, which checks its wire format against another client. */
 @EngineTest
 @Tag("exhaustive")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DriverUnderSwarmTest {
 
   private static final int FIRST_MINOR_VERSION = 42;
@@ -45,8 +42,7 @@ final class DriverUnderSwarmTest {
     driver.install(manager, "store");
     driver.install(worker, "store");
     manager.docker().ok("swarm", "init", "--advertise-addr", manager.address());
-    String token = manager.docker().ok("swarm", "join-token", "-q", "worker");
-    worker.docker().ok("swarm", "join", "--token", token, manager.address() + ":2377");
+    worker.docker().join(manager.docker(), "worker", manager.address());
     eventually(
         () ->
             assertThat(manager.docker().ok("node", "inspect", "worker"))
