@@ -11,13 +11,17 @@ fast_tags='!(engine|cassandra|integration|exhaustive)'
 test_usage() {
   cat <<'EOF'
 Usage: skep test [TIER] [--part K/N] [--list] [MAVEN OPTION...]
+       skep test oldest --minutes N [--list] [MAVEN OPTION...]
+       skep test ledger
 
   (no tier)     unit tests, simulation, a smoke test and the checks of changed files; needs no root
   checks        only format, linters and the checks of the compiler, for all files
   integration   engines, Raft, Cassandra, browser, several hosts and some chaos faults
   exhaustive    all other faults, stacks and seeds, a second engine, packages and upgrades
   all           all of these
-  ci            like "all", but --part divides only the exhaustive tier
+  ci            the checks and the first two tiers; --part divides only the long classes
+  oldest        the exhaustive jobs that passed longest ago, for about N minutes
+  ledger        lists the exhaustive jobs that have not passed on this code, and fails if there are any
 
   --part K/N    runs the Kth of N shares of about equal time, which together are the whole
   --list        prints what would run, with the seconds that each piece is expected to take
@@ -28,12 +32,12 @@ EOF
 }
 
 run_tests() {
-  tier=fast part='' is_listing=false goal=''
+  tier=fast part='' minutes='' is_listing=false goal=''
   case ${1:-} in
-    checks | integration | exhaustive | all | ci) tier=$1 && shift ;;
+    checks | integration | exhaustive | all | ci | oldest | ledger) tier=$1 && shift ;;
     '' | -*) ;;
     *:* | clean | compile | test-compile | test | package | verify | install | site) goal=$1 && shift ;;
-    *) die "tier: $1 (expected: checks, integration, exhaustive, all or ci; see 'skep test --help')" ;;
+    *) die "tier: $1 (expected: checks, integration, exhaustive, all, ci, oldest or ledger; see 'skep test --help')" ;;
   esac
   # Leaves only Maven's options in "$@".
   left=$#
@@ -42,17 +46,22 @@ run_tests() {
     case $argument in
       -h | --help) test_usage && exit 0 ;;
       --list) is_listing=true ;;
-      --part=*) set_part "${argument#*=}" ;;
-      --part)
-        [ $left -gt 0 ] || set_part ''
-        set_part "$1" && shift && left=$((left - 1))
+      --part=* | --minutes=*) set_option "${argument%%=*}" "${argument#*=}" ;;
+      --part | --minutes)
+        [ $left -gt 0 ] || set_option "$argument" ''
+        set_option "$argument" "$1" && shift && left=$((left - 1))
         ;;
       *) set -- "$@" "$argument" ;;
     esac
   done
   case " $* " in *" -Dtest="* | *" -Dgroups="*) tier=chosen ;; esac
+  case $tier:$minutes:$part in
+    oldest:?*:) ;;
+    oldest:*) die "oldest needs --minutes N, and takes no --part" ;;
+    *:?*:*) die "--minutes needs the tier oldest, and no -Dtest or -Dgroups" ;;
+  esac
   case $tier in
-    fast | checks | chosen)
+    fast | checks | chosen | ledger)
       if [ -n "$part" ] || $is_listing; then
         die "--part and --list need the tier integration, exhaustive, all or ci, and no -Dtest or -Dgroups"
       fi
@@ -66,6 +75,9 @@ run_tests() {
   [ -z "$goal" ] || maven --no-transfer-progress "$goal" "$@"
   if [ "$tier" = checks ]; then
     run_checks "$@"
+  elif [ "$tier" = ledger ]; then
+    build_with_tests "$@" -Dquick test-compile >&2
+    run_planner Ledger 9999
   elif $is_listing; then
     build_with_tests "$@" -Dquick test-compile >&2
     print_plan
@@ -74,8 +86,13 @@ run_tests() {
   fi
 }
 
-set_part() {
-  part=$1
+set_option() {
+  if [ "$1" = --minutes ]; then
+    minutes=$2
+    case $minutes in [1-9] | [1-9][0-9] | [1-9][0-9][0-9] | [1-9][0-9][0-9][0-9]) return 0 ;; esac
+    die "--minutes: '$minutes' (expected: a whole number from 1 to 9999)"
+  fi
+  part=$2
   case $part in
     [1-9]/[1-9] | [1-9]/[1-9][0-9] | [1-9][0-9]/[1-9][0-9]) [ "${part%/*}" -gt "${part#*/}" ] || return 0 ;;
   esac
@@ -83,8 +100,13 @@ set_part() {
 }
 
 install_for_tier() {
-  if $is_listing || [ "$tier" = fast ] || [ "$tier" = checks ]; then want_build; else want_tests; fi
-  if is_root && ! $is_listing; then
+  if $is_listing || [ "$tier" = ledger ]; then
+    want_build
+    install_missing
+    return
+  fi
+  if [ "$tier" = fast ] || [ "$tier" = checks ]; then want_build; else want_tests; fi
+  if is_root; then
     want shellcheck shellcheck
     want npm npm
     if [ "$tier" != fast ] && [ "$tier" != checks ]; then
@@ -92,15 +114,15 @@ install_for_tier() {
       want rclone rclone
       want fusermount3 fuse3
       want curl curl
+      want git git
     fi
-    if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = ci ]; then
+    if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = oldest ] || [ "$tier" = ci ]; then
       want sshd openssh-server
       want dnsmasq dnsmasq-base
       want openssl openssl
       want pebble pebble
       [ -x /usr/bin/docker-compose ] || missing="${missing:-} docker-compose"
       want cc gcc
-      want git git
       want asciidoctor asciidoctor
       want zip zip
       want unzip unzip
@@ -133,14 +155,44 @@ changed_since() {
   git -C "$home" diff --name-only "$1" -- && git -C "$home" ls-files --others --exclude-standard
 }
 
-# Prints the jobs of the tier, in the form that .ci/jobs reads.
-print_jobs() {
+# Runs a class of io.skep.tiers, with the steps after its arguments.
+run_planner() {
+  class=$1 && shift
   steps='package apt tutorial compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
   (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
     -cp "target/classes:target/test-classes:$(cat target/bench.classpath)" \
-    io.skep.tiers.Plan "$tier" "${part:-1/1}" $steps)
+    "io.skep.tiers.$class" "$@" $steps)
+}
+
+# Prints the jobs of the tier, in the form that .ci/jobs reads.
+print_jobs() {
+  run_planner Plan "$tier" "${minutes:-${part:-1/1}}"
+}
+
+# Prints the commit that is checked out, unless a file other than documentation differs from it.
+print_clean_commit() {
+  changes=$(git -C "$home" status --porcelain -- . ':!docs' ':!*.md' ':!.ci/ledger' ':!.ci/times' 2>/dev/null) || return 0
+  [ -n "$changes" ] || git -C "$home" rev-parse --short=12 HEAD
+}
+
+# Enters the exhaustive jobs that have passed into the ledger, under the commit $1.
+update_ledger() {
+  [ -s "$reports/passed" ] || return 0
+  if [ -z "$1" ]; then
+    echo "the ledger is unchanged: it takes only runs of committed files, without options for Maven"
+    return
+  fi
+  sed "s/^/$1 /" "$reports/passed" | LC_ALL=C sort -suk2 -o "$home/.ci/ledger" - "$home/.ci/ledger"
+  echo "entered $(wc -l <"$reports/passed") jobs into .ci/ledger; commit that file"
+}
+
+# Prints the oldest entries of the ledger. Only a release fails for them.
+check_ledger() {
+  echo "The oldest entries of the ledger:"
+  run_planner Ledger 10 || grep -m 1 '^## ' "$home/CHANGELOG.md" | grep -qF '(not released)' ||
+    { echo "a release needs all of them, and the newest version in CHANGELOG.md is a release" && false; }
 }
 
 print_plan() {
@@ -153,8 +205,10 @@ run_tier() {
   reports=$home/target/surefire-reports
   rm -rf "$reports"
   mkdir -p "$reports"
+  # An option can make a test do less.
+  case $* in '' | -Dquick) commit=$(print_clean_commit) ;; *) commit='' ;; esac
   case "$tier $* " in
-    *" -Dquick "* | integration* | exhaustive* | chosen*) checking='' ;;
+    *" -Dquick "* | integration* | exhaustive* | oldest* | chosen*) checking='' ;;
     *) start_checks "$@" ;;
   esac
   echo "building"
@@ -168,6 +222,7 @@ run_tier() {
     chosen) surefire "$@" || status=1 ;;
     *)
       print_jobs >"$reports/jobs"
+      [ "$tier" != oldest ] || [ -s "$reports/jobs" ] || { echo "all jobs have passed on this code" && return; }
       ! grep -qE ' step:(package|apt|tutorial|compare|host-[a-z]*) ' "$reports/jobs" ||
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
@@ -175,6 +230,7 @@ run_tier() {
       # Otherwise the first tests would wait for the caches, and be timed with them.
       SKEP_NO_BUILD=1 "$home/skep" make-caches || true
       "$home/.ci/jobs" "$reports" "$@" || status=1
+      update_ledger "$commit"
       ;;
   esac
   case " $* " in *" -Pcoverage "*) maven -q "$@" jacoco:report@report || status=1 ;; esac
@@ -188,6 +244,7 @@ run_tier() {
       [ -z "${since:-}" ] || echo "left out: the checks of files that are as in commit $since; run './skep test checks'"
       echo "left out: engines, Raft, Cassandra, browser, several hosts and slow classes; run './skep test integration'"
       ;;
+    ci) check_ledger || status=1 ;;
     integration) echo "left out: most faults, stacks and seeds, packages and upgrades; run './skep test exhaustive'" ;;
   esac
   "$home/.ci/report" || status=1

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @Tag("cassandra")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RealTimeouts
+@Tag("gate")
 final class CassandraFailoverTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_101L);

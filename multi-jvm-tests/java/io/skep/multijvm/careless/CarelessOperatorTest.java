@@ -18,10 +18,11 @@ import org.junit.jupiter.api.Timeout;
 
 /** No ordinary command or fault costs a database its data. See docs/dev/chaos.md. */
 @EngineTest
-@Tag("exhaustive")
 @Timeout(value = 6, unit = TimeUnit.HOURS)
+@Tag("gate")
 final class CarelessOperatorTest {
   private static final long SEED = Long.getLong("careless.seed", 1);
+  private static final int SHORT_STEPS = 10;
   private static final int STEPS = Integer.getInteger("careless.steps", 36);
   private static final int ROUND_STEPS = Integer.getInteger("careless.round-steps", 50);
   private static final int MAX_REPLAYS = Integer.getInteger("careless.shrink", 8);
@@ -34,13 +35,23 @@ final class CarelessOperatorTest {
   private int rounds;
 
   @Test
+  void theLawsHoldInAShortRun() {
+    play(SHORT_STEPS);
+  }
+
+  @Test
+  @Tag("exhaustive")
   void theLawsHoldAfterEachStep() {
+    play(STEPS);
+  }
+
+  private void play(int steps) {
     try (Swarm swarm = new Swarm(LAUNCHER.toAbsolutePath())) {
       if (REPLAY.isEmpty()) {
         SplittableRandom seeds = new SplittableRandom(SEED);
-        while (played.size() < STEPS) {
+        while (played.size() < steps) {
           SplittableRandom random = seeds.split();
-          int length = Math.min(ROUND_STEPS, STEPS - played.size());
+          int length = Math.min(ROUND_STEPS, steps - played.size());
           playRound(swarm, round -> draw(round, random, length));
         }
       } else {

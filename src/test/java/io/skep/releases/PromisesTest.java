@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * restore what is missing, and leave the recorded lists as they are.
  */
 @Tag("integration")
+@Tag("gate")
 final class PromisesTest {
   @TempDir Path folder;
 

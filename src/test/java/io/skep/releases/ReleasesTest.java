@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * wrote.
  */
 @Tag("integration")
+@Tag("gate")
 final class ReleasesTest {
   private static final String FINISH = "skep upgrade finish";
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A schedule keeps the meaning that it had in the release that wrote it. */
 @Tag("integration")
+@Tag("gate")
 final class StoredSchedulesTest {
   private static final String BOTH = "is due only on days that match both";
   private static final String EITHER = "is due on its days of the month and also on its weekdays";

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -21,9 +22,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * A test method that JUnit finds.
  *
  * @param className the outermost class, without {@code io.skep.}
+ * @param tags its JUnit tags
  * @param slices the value of {@link Divisible}, or 0
  */
-record Case(String className, String method, Tier tier, int slices) {
+record Case(String className, String method, Set<String> tags, int slices) {
   static final String ROOT_PACKAGE = "io.skep.";
 
   /** Finds those of Jupiter. The tests for JUnit 4 have no tags, so the fast tier runs them. */
@@ -45,6 +47,10 @@ record Case(String className, String method, Tier tier, int slices) {
         .toList();
   }
 
+  Tier tier() {
+    return Tier.of(tags);
+  }
+
   private static Stream<Case> of(TestIdentifier test) {
     if (!(test.getSource().orElse(null) instanceof MethodSource source)) {
       return Stream.empty();
@@ -54,7 +60,7 @@ record Case(String className, String method, Tier tier, int slices) {
         new Case(
             source.getJavaClass().getNestHost().getName().substring(ROOT_PACKAGE.length()),
             source.getMethodName(),
-            Tier.of(test.getTags().stream().map(TestTag::getName).toList()),
+            test.getTags().stream().map(TestTag::getName).collect(Collectors.toSet()),
             divisible == null ? 0 : divisible.value()));
   }
 }

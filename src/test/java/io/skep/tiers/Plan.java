@@ -2,6 +2,7 @@ package io.skep.tiers;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toMap;
 
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -26,23 +28,36 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   /** Short classes share a JVM for at least this time, as its start takes long. */
   private static final int JOB_SECONDS = 240;
 
-  /** Prints the jobs. The arguments are a tier, "all" or "ci", then the share and the steps. */
+  /** A class of the integration tier that takes at least this long is not in every run of CI. */
+  private static final int MIN_LONG_SECONDS = 40;
+
+  /**
+   * Prints the jobs. The arguments are a tier, "all" or "ci" with the share, or "oldest" with the
+   * minutes, and then the steps.
+   */
   public static void main(String[] arguments) throws IOException {
-    List<String> steps = List.of(arguments).subList(2, arguments.length);
+    Plan plan = discover(List.of(arguments).subList(2, arguments.length));
+    List<Unit> chosen =
+        arguments[0].equals("oldest")
+            ? plan.fitting(
+                Ledger.read(Path.of(".")).due(plan.exhaustive()),
+                60 * Integer.parseInt(arguments[1]))
+            : plan.select(arguments[0], Share.parse(arguments[1]));
+    plan.jobs(chosen).forEach(job -> System.out.println(plan.line(job)));
+  }
+
+  static Plan discover(List<String> steps) throws IOException {
     List<Case> cases = Case.discover();
     if (cases.isEmpty()) {
       throw new IllegalStateException("no tests were found in target/test-classes");
     }
-    Plan plan = of(cases, steps, readTimes());
-    for (List<Unit> job : plan.jobs(plan.select(arguments[0], Share.parse(arguments[1])))) {
-      System.out.println(plan.line(job));
-    }
+    return of(cases, steps, readTimes());
   }
 
   static Map<String, Integer> readTimes() throws IOException {
     return Files.readAllLines(Path.of(".ci/times")).stream()
         .map(line -> line.split(" "))
-        .collect(toMap(words -> words[1], words -> Integer.parseInt(words[0])));
+        .collect(toMap(words -> words[2], words -> Integer.parseInt(words[0])));
   }
 
   static Plan of(List<Case> cases, List<String> steps, Map<String, Integer> times) {
@@ -72,12 +87,21 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
     return units;
   }
 
-  /** With "ci", the share is one of the exhaustive tier, and the other tiers run whole. */
+  List<Unit> exhaustive() {
+    return select("exhaustive", Share.WHOLE);
+  }
+
+  /**
+   * With "ci", the share is one of the long classes, and the rest of the first two tiers is whole.
+   */
   List<Unit> select(String what, Share share) {
     if (what.equals("ci")) {
+      Map<Boolean, List<Unit>> byLength =
+          units.stream()
+              .filter(unit -> unit.tier() != Tier.EXHAUSTIVE)
+              .collect(partitioningBy(this::rotates));
       return Stream.concat(
-              units.stream().filter(unit -> unit.tier() != Tier.EXHAUSTIVE),
-              select("exhaustive", share).stream())
+              byLength.get(false).stream(), share.of(byLength.get(true), this::seconds).stream())
           .toList();
     }
     return share.of(
@@ -85,6 +109,44 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
             .filter(unit -> what.equals("all") || what.equals(unit.tier().toString()))
             .toList(),
         this::seconds);
+  }
+
+  /** A class that has not been measured runs always, as does one with the tag {@code gate}. */
+  private boolean rotates(Unit unit) {
+    return times.getOrDefault(unit.name(), 0) >= MIN_LONG_SECONDS && !unit.hasTag("gate");
+  }
+
+  /**
+   * Returns those of the units, in their order, that are expected to end within this time. The
+   * first is always among them, or a long one would never run.
+   */
+  List<Unit> fitting(List<Unit> wanted, int maxSeconds) {
+    List<Unit> chosen = new ArrayList<>();
+    for (Unit unit : wanted) {
+      chosen.add(unit);
+      if (chosen.size() > 1 && elapsed(chosen) > Math.max(maxSeconds, seconds(chosen.getFirst()))) {
+        chosen.removeLast();
+      }
+    }
+    return chosen;
+  }
+
+  /** Returns the least time in which {@code .ci/jobs} can run these units. */
+  int elapsed(List<Unit> chosen) {
+    Map<Load, List<Unit>> byLoad = chosen.stream().collect(groupingBy(Unit::load));
+    ToIntFunction<Load> sum = load -> seconds(byLoad.getOrDefault(load, List.of()));
+    int longest =
+        chosen.stream()
+            .filter(unit -> unit.load() != Load.ALONE)
+            .mapToInt(this::seconds)
+            .max()
+            .orElse(0);
+    int swarms = sum.applyAsInt(Load.SWARM);
+    int together =
+        Math.max(
+            swarms / Load.SWARM.maxAtOnce,
+            (swarms + sum.applyAsInt(Load.HOST)) / Load.HOST.maxAtOnce);
+    return Math.max(longest, together) + sum.applyAsInt(Load.ALONE);
   }
 
   /**
@@ -114,12 +176,12 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
 
   /** Units with the same key can run in one JVM. */
   private static String jobKey(Unit unit) {
-    return unit instanceof Unit.Methods methods && !methods.hasSwarm() && !methods.isSplit()
+    return unit instanceof Unit.Methods methods && methods.load() == Load.HOST && !methods.isSplit()
         ? unit.tier() + " " + methods.pass() + " " + methods.options()
         : unit.name();
   }
 
-  /** Returns the seconds, the kind, the tier, the names of the units, and the arguments. */
+  /** Returns the seconds, the load, the tier, the names of the units, and the arguments. */
   String line(List<Unit> job) {
     Unit first = job.getFirst();
     String arguments =
@@ -134,7 +196,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
     return "%s %s %s %s %s"
         .formatted(
             seconds(job),
-            first.hasSwarm() ? "swarm" : "host",
+            first.load(),
             first.tier(),
             job.stream().map(Unit::name).collect(joining(",")),
             arguments);

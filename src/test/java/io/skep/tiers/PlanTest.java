@@ -1,5 +1,7 @@
 package io.skep.tiers;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -7,9 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.IntSummaryStatistics;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,45 +65,63 @@ final class PlanTest {
   }
 
   @Test
-  void theFiveRunsOfCiLeaveNothingOut() {
-    List<String> rotating = new ArrayList<>();
-    for (Share share : Share.all(5)) {
-      List<String> names = new ArrayList<>(run("ci", share).map(Unit::name).toList());
-      assertThat(names)
-          .containsAll(run("integration", Share.WHOLE).map(Unit::name).toList())
-          .contains(
-              "fast",
-              "integration:multijvm.CassandraFailoverTest",
-              "integration:api.access.TeamVolumesTest",
-              "integration:api.volume.VolumeRoutesTest");
-      names.removeIf(name -> name.equals("fast"));
-      names.removeAll(run("integration", Share.WHOLE).map(Unit::name).toList());
-      rotating.addAll(names);
-    }
-    assertThat(rotating)
+  void threeRunsOfCiRunTheLongClassesOnceAndAllOthersEachTime() {
+    Map<String, Long> runs =
+        Share.all(3).stream()
+            .flatMap(share -> run("ci", share))
+            .collect(groupingBy(Unit::name, counting()));
+
+    assertThat(runs.keySet())
         .containsExactlyInAnyOrderElementsOf(
-            run("exhaustive", Share.WHOLE).map(Unit::name).toList());
+            Stream.concat(Stream.of("fast"), run("integration", Share.WHOLE).map(Unit::name))
+                .toList());
+    assertThat(Set.copyOf(runs.values())).containsExactlyInAnyOrder(1L, 3L);
+    assertThat(
+            Stream.of(
+                    "fast",
+                    "integration:releases.ReleasesTest",
+                    "integration:multijvm.CassandraFailoverTest",
+                    "integration:multijvm.careless.CarelessOperatorTest",
+                    "integration:api.access.TeamVolumesTest")
+                .map(runs::get))
+        .containsOnly(3L);
   }
 
-  /**
-   * CI starts an exhaustive job only if it is expected to end in time, so a longer one never runs.
-   */
+  /** The build, the fast tier and the checks need the rest of CI's 25 minutes. */
   @Test
-  void everyExhaustiveJobFitsIntoARunOfCi() {
-    for (Share share : Share.all(5)) {
-      assertThat(plan.jobs(plan.select("exhaustive", share)))
-          .allSatisfy(job -> assertThat(plan.seconds(job)).as(plan.line(job)).isLessThan(1_400));
+  void theJobsOfEachRunOfCiAreExpectedToTakeAQuarterOfAnHour() {
+    for (Share share : Share.all(3)) {
+      List<Unit> jobs = run("ci", share).filter(unit -> unit.tier() != Tier.FAST).toList();
+      assertThat(plan.elapsed(jobs)).as("seconds of part " + share).isLessThan(15 * 60);
     }
   }
 
   @Test
-  void theSharesOfCiDifferByLessThanATenth() {
-    IntSummaryStatistics seconds =
-        Share.all(5).stream()
-            .mapToInt(share -> plan.seconds(plan.select("exhaustive", share)))
-            .summaryStatistics();
+  void theTimesAndTheLedgerNameOnlyUnitsThatExist() throws IOException {
+    assertThat(
+            Stream.concat(
+                plan.times().keySet().stream(),
+                Ledger.read(Path.of(".")).passed().keySet().stream()))
+        .filteredOn(name -> !name.startsWith("step:"))
+        .isSubsetOf(plan.units().stream().map(Unit::name).toList());
+  }
 
-    assertThat(seconds.getMax() - seconds.getMin()).isLessThan(seconds.getMax() / 10);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 60, 9999})
+  void theOldestJobsFitIntoTheirMinutesButTheFirstAlwaysRuns(int minutes) {
+    List<Unit> wanted = new ArrayList<>(plan.exhaustive());
+    Collections.shuffle(wanted, new Random(minutes));
+
+    List<Unit> chosen = plan.fitting(wanted, 60 * minutes);
+
+    assertThat(wanted).startsWith(chosen.getFirst()).containsSubsequence(chosen);
+    int allowed = Math.max(60 * minutes, plan.seconds(wanted.getFirst()));
+    assertThat(plan.elapsed(chosen)).isLessThanOrEqualTo(allowed);
+    assertThat(wanted)
+        .filteredOn(unit -> !chosen.contains(unit))
+        .allMatch(
+            unit ->
+                plan.elapsed(Stream.concat(chosen.stream(), Stream.of(unit)).toList()) > allowed);
   }
 
   @Test
@@ -107,8 +129,8 @@ final class PlanTest {
     Plan small =
         Plan.of(
             List.of(
-                new Case("multijvm.NewTest", "brief", Tier.EXHAUSTIVE, 0),
-                new Case("multijvm.NewTest", "lengthy", Tier.EXHAUSTIVE, 2)),
+                new Case("multijvm.NewTest", "brief", Set.of("exhaustive"), 0),
+                new Case("multijvm.NewTest", "lengthy", Set.of("exhaustive"), 2)),
             List.of(),
             Map.of("exhaustive:multijvm.NewTest#lengthy:2/2", 900));
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,8 @@ final class ScriptsTest {
       case $2 in
         Passes) report Passes ;;
         Fails) report Fails $'<failure message="no &quot;a&quot;" type="Error">\\n\\tat io.skep.A.t(A.java:7)' && exit 1 ;;
-        Crashes) report Before && echo 'the JVM crashed' && exit 1 ;;
-        Hangs) exec sleep 1000 ;;
+        Crashes) report io.skep.Before && echo 'the JVM crashed' && exit 1 ;;
+        Several) report io.skep.Good; report io.skep.Bad '<failure/>'; report io.skep.Skipped '<skipped/>'; exit 1 ;;
       esac
       """;
 
@@ -49,7 +50,6 @@ final class ScriptsTest {
   void aFailureStopsNoOtherJobAndAJobWithoutAResultFails() throws IOException {
     Ran report =
         runJobs(
-            "",
             "1 swarm integration a Fails",
             "1 swarm integration b Crashes",
             "1 host integration c FindsNoTest",
@@ -65,87 +65,78 @@ final class ScriptsTest {
         .endsWith("3 passed, 4 failed, 0 skipped\n");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {-1, 2})
-  void onlyExhaustiveJobsAreStoppedWhenTheirTimeIsUp(int seconds) throws IOException {
-    Ran report =
-        runJobs(
-            "SKEP_EXHAUSTIVE_UNTIL=$(($(date +%s) + " + seconds + "))",
-            "1 host exhaustive slow Hangs",
-            "1 host integration always Passes");
+  @Test
+  void onlyTheUnitsThatPassedWithoutASkipAreMeasuredAndGoToTheLedger() throws IOException {
+    runJobs(
+        "1 host exhaustive x:Good,x:Bad,x:Skipped,x:Missing Several",
+        "1 host exhaustive x:Before,x:After Crashes",
+        "1 host integration i:Passes Passes",
+        "1 swarm exhaustive step:works works",
+        "1 swarm exhaustive step:breaks breaks");
 
-    assertThat(report.orThrow())
-        .contains("NOT RUN to the end, as the time for the exhaustive tier is used up: slow")
-        .endsWith("1 passed, 0 failed, 0 skipped\n");
+    Path reports = home.resolve("target/surefire-reports");
+    assertThat(Files.readAllLines(reports.resolve("passed")))
+        .containsExactlyInAnyOrder("x:Good", "step:works");
+    assertThat(Files.readAllLines(reports.resolve("times")))
+        .hasSize(3)
+        .allMatch(line -> line.matches("\\d+ (\\d+|-) (x:Good|step:works|i:Passes)"));
   }
 
   @Test
-  void anExhaustiveJobStartsOnlyIfItIsExpectedToEndInTime() throws IOException {
-    Ran report =
-        runJobs(
-            "SKEP_EXHAUSTIVE_UNTIL=$(($(date +%s) + 9000)) SKEP_EXHAUSTIVE_DUE=$(($(date +%s) + 600))",
-            "900 host exhaustive long Fails",
-            "60 host exhaustive short Passes",
-            "900 host integration always Passes");
-
-    assertThat(report.orThrow())
-        .contains("is used up: long")
-        .endsWith("2 passed, 0 failed, 0 skipped\n");
-  }
-
-  /** The other two lanes wait until the first one has come to the integration tier. */
-  @ParameterizedTest
-  @CsvSource({
-    "0, 1, a",
-    "1, 1, b d",
-    "2, 1, c d",
-    "3, 1, d b",
-    "6, 1, c d",
-    "0, 8310, b d",
-    "1, 9900, b d"
-  })
-  void theExhaustiveJobsWhoseTurnItIsComeFirst(int turn, int others, String first)
-      throws IOException {
+  void aJobThatRunsAloneStartsAfterAllOthersHaveEnded() throws IOException {
     Files.writeString(
-        home.resolve(".ci/step"),
-        """
-        #!/bin/sh
-        case $1 in
-          wait) echo >>waiting; until grep -qs open order; do sleep 0.1; done ;;
-          *) until [ "$(cat waiting | wc -l)" = 2 ]; do sleep 0.1; done; echo $1 >>order ;;
-        esac
-        """);
+        home.resolve(".ci/step"), "#!/bin/sh\necho $1 >>order; sleep 1; echo $1 >>order\n");
 
     runJobs(
-        "SKEP_EXHAUSTIVE_DUE=$(($(date +%s) + 3000)) SKEP_EXHAUSTIVE_TURN=" + turn,
-        "700 swarm exhaustive step:a a",
-        "400 swarm exhaustive step:b b",
-        "300 swarm exhaustive step:c c",
-        "150 host exhaustive step:d d",
-        "1 swarm integration step:wait wait",
-        "1 host integration step:wait wait",
-        others + " swarm integration step:open open");
+        "9 alone integration step:a a",
+        "9 alone integration step:b b",
+        "1 host integration step:c c");
 
     assertThat(Files.readAllLines(home.resolve("order")))
-        .startsWith((first + " open").split(" "))
-        .containsExactlyInAnyOrder("a", "b", "c", "d", "open");
+        .containsExactly("c", "c", "a", "a", "b", "b");
   }
 
   @Test
-  void onlyAChangeOfCodeDrawsAnotherShare() {
-    String script =
-        """
-        commit() { git add -A; git -c user.name=n -c user.email=e commit -q --allow-empty -m "$@"; echo $(.ci/share) $(.ci/share --turn); }
-        mkdir -p docs deploy; git init -q
-        for n in $(seq %d); do %s; done
-        """;
-    String documents = "echo $n | tee docs/a.png README.md >deploy/README.md; commit a; commit b";
+  void aJobIsDueAfterAChangeOfTheProductAndTheOldestComesFirst() throws IOException {
+    shell(
+            """
+            pass() { git add -A; git -c user.name=n -c user.email=e commit -qm m; echo "$(git rev-parse --short=12 HEAD) step:$1" >>.ci/ledger; }
+            mkdir -p docs src/test; git init -q; echo '0123456789ab step:lost' >.ci/ledger
+            echo 1 >pom.xml; pass older
+            echo 2 >pom.xml; pass old
+            echo 3 >pom.xml; pass current
+            touch docs/a.png README.md src/test/A.java; pass newest
+            """)
+        .orThrow();
+    List<Unit> units =
+        Stream.of("newest", "current", "old", "older", "lost", "new")
+            .<Unit>map(Unit.Step::new)
+            .toList();
 
-    assertThat(shell(script.formatted(4, documents + " --amend")).orThrow().lines().distinct())
-        .hasSize(1);
-    assertThat(shell(script.formatted(12, "echo $n >code; commit c")).orThrow().lines().distinct())
-        .hasSizeGreaterThan(1)
-        .allMatch(share -> share.matches("[1-5]/5 \\d+"));
+    Ledger ledger = Ledger.read(home);
+
+    assertThat(ledger.due(units))
+        .map(Unit::name)
+        .containsExactly("step:new", "step:lost", "step:older", "step:old");
+    assertThat(ledger.age(units.get(3))).endsWith(", 3 commits ago");
+    Files.writeString(home.resolve("pom.xml"), "not committed");
+    assertThat(Ledger.read(home).due(units)).hasSameSizeAs(units);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "oldest, needs --minutes N",
+    "oldest --minutes 0, --minutes: '0' (expected",
+    "oldest --minutes 1h, --minutes: '1h' (expected",
+    "oldest --minutes, --minutes: '' (expected",
+    "oldest --minutes=5 --part 1/2, takes no --part",
+    "all --minutes 5, needs the tier oldest"
+  })
+  void wrongMinutesAreRefusedBeforeTheBuild(String arguments, String error) {
+    Ran ran = Ran.of(List.of(("./skep test " + arguments).split(" ")));
+
+    assertThat(ran.exit()).isEqualTo(1);
+    assertThat(ran.err()).contains(error);
   }
 
   @ParameterizedTest
@@ -157,15 +148,15 @@ final class ScriptsTest {
     assertThat(ran.err()).contains("--part: '" + part + "' (expected: K/N with 1 <= K <= N <= 99");
   }
 
-  private Ran runJobs(String variables, String... jobs) throws IOException {
+  private Ran runJobs(String... jobs) throws IOException {
     Files.write(home.resolve("target/surefire-reports/jobs"), List.of(jobs));
-    shell("CI=true " + variables + " .ci/jobs target/surefire-reports").orThrow();
+    shell("CI=true .ci/jobs target/surefire-reports").orThrow();
     return shell(".ci/report");
   }
 
   private Ran shell(String script) {
     ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(home.toFile());
-    shell.environment().keySet().removeIf(name -> name.startsWith("SKEP_EXHAUSTIVE_"));
+    shell.environment().remove("SKEP_TEST_PAUSES");
     return Ran.of(shell);
   }
 }

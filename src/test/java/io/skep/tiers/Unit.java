@@ -5,13 +5,17 @@ import java.util.List;
 /** The smallest piece of the tests that goes into a share. */
 sealed interface Unit {
 
-  /** Returns its name in listings and in {@code .ci/times}. */
+  /** Returns its name in listings, in {@code .ci/times} and in the ledger. */
   String name();
 
   Tier tier();
 
-  /** Whether it starts several hosts. */
-  boolean hasSwarm();
+  Load load();
+
+  /** Whether it has this JUnit tag. */
+  default boolean hasTag(String tag) {
+    return false;
+  }
 
   /** Returns the time that is assumed until it has been measured. */
   int defaultSeconds();
@@ -29,8 +33,8 @@ sealed interface Unit {
     }
 
     @Override
-    public boolean hasSwarm() {
-      return false;
+    public Load load() {
+      return Load.HOST;
     }
 
     @Override
@@ -52,8 +56,8 @@ sealed interface Unit {
     }
 
     @Override
-    public boolean hasSwarm() {
-      return true;
+    public Load load() {
+      return Load.SWARM;
     }
 
     @Override
@@ -85,15 +89,23 @@ sealed interface Unit {
     }
 
     @Override
-    public boolean hasSwarm() {
-      return className().startsWith("multijvm.");
+    public Load load() {
+      if (hasTag("alone")) {
+        return Load.ALONE;
+      }
+      return className().startsWith("multijvm.") ? Load.SWARM : Load.HOST;
+    }
+
+    @Override
+    public boolean hasTag(String tag) {
+      return cases.stream().anyMatch(test -> test.tags().contains(tag));
     }
 
     @Override
     public int defaultSeconds() {
       if (cases.getFirst().slices() > 0) {
         return 400;
-      } else if (hasSwarm()) {
+      } else if (load() == Load.SWARM) {
         return 120 + 30 * cases.size();
       }
       return className().startsWith("e2e.") ? 50 + 10 * cases.size() : 15 + 3 * cases.size();
