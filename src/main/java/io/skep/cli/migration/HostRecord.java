@@ -1,6 +1,7 @@
 package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.migration.Stage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,28 +22,6 @@ record HostRecord(
     List<PlainContainers.Attachment> attachments,
     boolean sendsLogins,
     @Nullable String firstManager) {
-
-  /** In the order in which a host passes them. */
-  enum Stage {
-    /** Nothing has changed yet. */
-    PLANNED,
-    /** The file has the nodes' availability, and Docker Swarm may be paused. */
-    PAUSING,
-    /** The file has the last place of each task, and the tasks may be stopped. */
-    STOPPING,
-    /** The engine may have left Docker Swarm. */
-    LEAVING,
-    /** Skep has all objects. */
-    MOVED,
-    /** The host is on its way back. */
-    RETURNING,
-    /** The host is back, and the file has only the services that wait for other hosts. */
-    RETURNED;
-
-    boolean isBefore(Stage other) {
-      return compareTo(other) < 0;
-    }
-  }
 
   HostRecord(Stage stage, String file, JsonNode membership) {
     this(stage, file, membership, List.of(), false, null);

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
-import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.MigrationSteps;
+import io.skep.migration.MigrationSteps.Back;
 import io.skep.migration.ReturnHosts;
 import io.skep.migration.ReturnPlan;
+import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,14 +64,15 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (options.hasEngineMoved()) {
       throw new CommandFailed("/run/docker.sock is Skep's; run 'skep docker-socket disable' first");
     }
-    Optional<HostRecord> record = found.filter(it -> it.stage() != Stage.PLANNED);
     Optional<HostRecord> returned = host.folder().returned();
-    boolean begins =
-        record
-            .filter(it -> it.stage() != Stage.PAUSING && it.stage() != Stage.RETURNING)
-            .isPresent();
-    if (begins && consent.dryRun && record.get().movesFirst() && isInSkep(host, record.get())) {
-      var _ = withHosts(host, record.get());
+    HostRecord record =
+        found
+            .filter(it -> it.stage() != Stage.PLANNED)
+            .or(() -> returned)
+            .orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
+    boolean begins = MigrationSteps.needsConsentToReturn(record.stage());
+    if (begins && consent.dryRun && record.movesFirst() && isInSkep(host, record)) {
+      var _ = withHosts(host, record);
     }
     if ((begins || consent.dryRun)
         && !consent.allows(
@@ -77,21 +80,73 @@ final class MigrateBackCommand implements Callable<Integer> {
             InScript.ASKS_OR_FAILS)) {
       return;
     }
-    Optional<ReturnPlan> plan = Optional.empty();
-    if (record.isPresent()) {
-      plan = comeBack(host, record.get());
-    } else if (returned.isPresent()) {
-      plan = Optional.of(restart(host, returned.get()));
-    } else {
+    if (record.stage() == Stage.PLANNED) {
       host.progress().say("This host is in Docker Swarm");
     }
+    Optional<ReturnPlan> plan =
+        perform(
+            MigrationSteps.back(record.stage(), record.movesFirst(), () -> isInSkep(host, record)),
+            host,
+            record);
     result.set(
         "incomplete",
         PlainJson.MAPPER.valueToTree(plan.map(ReturnPlan::incomplete).orElseGet(TreeMap::new)));
+    options.api.print(spec, result, _ -> {});
+  }
+
+  /** Returns the plan by which this host has started the tasks, if that is its part. */
+  private Optional<ReturnPlan> perform(List<Back> steps, MovingHost host, HostRecord begun)
+      throws IOException {
+    HostRecord record = begun;
+    Optional<ReturnPlan> plan = Optional.empty();
+    for (Back step : steps) {
+      switch (step) {
+        case ACTIVATE_DOCKER -> {
+          new DockerSwarm(host.engine(), host.progress())
+              .activate(host.file(record).read().inventory());
+          host.progress().say("Docker Swarm runs as before");
+        }
+        case CHECK_FILES -> {
+          if (record.movesFirst()) {
+            host.file(record).read();
+          }
+          host.docker().directory().requireWhole();
+        }
+        case SAVE_DATA_HOSTS -> host.file(record).write(withHosts(host, record));
+        case AWAIT_TURN -> host.docker().awaitTurnToReturn(record);
+        case RECORD_RETURNING -> {
+          if (steps.contains(Back.LEAVE_SKEP) && record.attachments().isEmpty()) {
+            record = record.with(new PlainContainers(host.engine()).attachments());
+          }
+          record = host.folder().write(record.at(Stage.RETURNING));
+        }
+        case LEAVE_SKEP -> leaveSkep(host, record);
+        case RESUME_DOCKER -> {
+          host.context().useEngine();
+          host.docker().resume(record);
+        }
+        case RESTART_TASKS -> plan = Optional.of(restart(host, record));
+        case ATTACH_CONTAINERS -> {
+          host.attach(host.engine(), record);
+          host.progress()
+              .say(
+                  record.movesFirst()
+                      ? "Docker Swarm runs again, and is starting its tasks"
+                      : "This host is back; 'skep migrate back' on the first manager starts its tasks");
+        }
+        case TIDY_UP -> finish(host, record, plan);
+      }
+    }
+    return plan;
+  }
+
+  /** Keeps only the services that wait for other hosts. */
+  private static void finish(MovingHost host, HostRecord record, Optional<ReturnPlan> plan)
+      throws IOException {
     Optional<SavedSwarm> rest =
         plan.map(ReturnPlan::postponed)
             .filter(names -> !names.isEmpty())
-            .map(names -> host.file(record.or(() -> returned).orElseThrow()).read().only(names));
+            .map(names -> host.file(record).read().only(names));
     tidyUp(host);
     if (rest.isPresent()) {
       HostRecord later =
@@ -101,33 +156,6 @@ final class MigrateBackCommand implements Callable<Integer> {
       host.progress()
           .say("When these hosts are back and can take their slots, run this again to start them");
     }
-    options.api.print(spec, result, _ -> {});
-  }
-
-  /** Returns the plan by which this host has started the tasks, if that is its part. */
-  private Optional<ReturnPlan> comeBack(MovingHost host, HostRecord before) throws IOException {
-    if (before.stage() == Stage.PAUSING) {
-      new DockerSwarm(host.engine(), host.progress())
-          .activate(host.file(before).read().inventory());
-      host.progress().say("Docker Swarm runs as before");
-      return Optional.empty();
-    }
-    if (before.movesFirst()) {
-      host.file(before).read(); // Without it, the tasks could not be started.
-    }
-    host.docker().directory().requireWhole();
-    HostRecord record = leaveSkep(host, before);
-    host.context().useEngine();
-    host.docker().resume(record);
-    Optional<ReturnPlan> plan =
-        record.movesFirst() ? Optional.of(restart(host, record)) : Optional.empty();
-    host.attach(host.engine(), record);
-    host.progress()
-        .say(
-            record.movesFirst()
-                ? "Docker Swarm runs again, and is starting its tasks"
-                : "This host is back; 'skep migrate back' on the first manager starts its tasks");
-    return plan;
   }
 
   private ReturnPlan restart(MovingHost host, HostRecord record) {
@@ -188,34 +216,16 @@ final class MigrateBackCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Skep is not asked if the host never got there, so a daemon that does not start is no obstacle.
-   */
-  private HostRecord leaveSkep(MovingHost host, HostRecord before) throws IOException {
-    HostRecord record = before;
-    boolean inSkep = isInSkep(host, record);
-    if (inSkep && record.movesFirst()) {
-      host.file(record).write(withHosts(host, record));
-    } else if (inSkep) {
-      host.docker().awaitTurnToReturn(record);
+  private static void leaveSkep(MovingHost host, HostRecord record) throws IOException {
+    if (host.docker().directory().node().isManager()) {
+      pauseSkep(host);
     }
-    if (record.stage() != Stage.RETURNING) {
-      if (inSkep && record.attachments().isEmpty()) {
-        record = record.with(new PlainContainers(host.engine()).attachments());
-      }
-      record = host.folder().write(record.at(Stage.RETURNING));
-    }
-    if (inSkep) {
-      if (host.docker().directory().node().isManager()) {
-        pauseSkep(host);
-      }
-      new PlainContainers(host.engine()).detachStopped(record.attachments());
-      host.skep().leave();
-      host.progress().say("This host has left Skep");
-    }
-    return record;
+    new PlainContainers(host.engine()).detachStopped(record.attachments());
+    host.skep().leave();
+    host.progress().say("This host has left Skep");
   }
 
+  /** A daemon that does not answer is no obstacle if the host has never been in its swarm. */
   private static boolean isInSkep(MovingHost host, HostRecord record) {
     if (host.docker().isInSwarm()) {
       return false;

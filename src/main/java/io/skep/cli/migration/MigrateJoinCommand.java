@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.ca.JoinToken;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.MigrationSteps;
+import io.skep.migration.MigrationSteps.Join;
+import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,17 +55,32 @@ final class MigrateJoinCommand implements Callable<Integer> {
   }
 
   private void join(MovingHost host, ControlPort manager, JoinToken parsed) throws IOException {
-    Optional<HostRecord> begun =
-        host.folder().read().filter(it -> it.stage() != Stage.PLANNED).map(MovingHost::forward);
-    if (begun.filter(HostRecord::movesFirst).isPresent()) {
+    Optional<HostRecord> begun = host.folder().read().filter(it -> it.stage() != Stage.PLANNED);
+    if (begun.filter(it -> it.movesFirst() && it.stage() != Stage.RETURNING).isPresent()) {
       throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
     }
+    HostRecord record =
+        begun.orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
+    List<Join> steps = MovingHost.forward(MigrationSteps.join(record.stage()));
     if (!consent.allows(
         "move this host from Docker Swarm to Skep, once " + manager + " has moved")) {
       return;
     }
-    HostRecord record =
-        host.leaveDockerSwarm(begun.isPresent() ? begun.get() : await(host, manager, parsed));
+    for (Join step : steps) {
+      switch (step) {
+        case AWAIT_MANAGER -> record = await(host, manager, parsed);
+        case RECORD_LEAVING -> record = host.recordLeaving(record);
+        case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
+        case JOIN_SKEP -> joinSkep(host, manager, parsed);
+        case RECORD_MOVED -> record = host.folder().write(record.at(Stage.MOVED));
+        case SETTLE_IN -> host.settleIn(record);
+      }
+    }
+    options.api.print(spec, PlainJson.MAPPER.createObjectNode().put("state", "moved"), _ -> {});
+  }
+
+  private static void joinSkep(MovingHost host, ControlPort manager, JoinToken parsed)
+      throws IOException {
     host.skep().join(manager.toString(), parsed.text(), host.docker().directory().addresses());
     host.progress().say("This host has joined Skep");
     boolean manages = host.skep().api().get("/info").at("/Swarm/ControlAvailable").asBoolean();
@@ -71,8 +88,6 @@ final class MigrateJoinCommand implements Callable<Integer> {
       host.progress()
           .say("warning: the token has made this worker a manager; see 'docker node demote'");
     }
-    host.settleIn(host.folder().write(record.at(Stage.MOVED)));
-    options.api.print(spec, PlainJson.MAPPER.createObjectNode().put("state", "moved"), _ -> {});
   }
 
   /** Checks all that could fail later, and changes nothing until Skep runs on the manager. */

@@ -1,7 +1,7 @@
 package io.skep.cli.migration;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.Stage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

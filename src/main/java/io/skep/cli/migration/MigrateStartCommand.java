@@ -9,11 +9,13 @@ import io.skep.cli.client.Lifetime;
 import io.skep.cli.compose.RegistryLogins;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
-import io.skep.cli.migration.HostRecord.Stage;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
 import io.skep.migration.MigrationPlan;
+import io.skep.migration.MigrationSteps;
+import io.skep.migration.MigrationSteps.Start;
+import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataHosts;
 import java.io.IOException;
@@ -77,9 +79,9 @@ final class MigrateStartCommand implements Callable<Integer> {
         host.folder()
             .read()
             .filter(HostRecord::movesFirst)
-            .map(MovingHost::forward)
             .orElseThrow(
                 () -> new CommandFailed("this host has no plan; run 'skep migrate plan' first"));
+    List<Start> steps = MovingHost.forward(MigrationSteps.start(record.stage()));
     SavedSwarmFile file = host.file(record);
     SavedSwarm saved = file.read();
     for (String name : without) {
@@ -87,8 +89,6 @@ final class MigrateStartCommand implements Callable<Integer> {
         throw new CommandFailed("--without: " + name + " (expected: a host of the plan)");
       }
     }
-    boolean sendsLogins = withRegistryAuth || record.sendsLogins();
-    DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
     boolean begins = record.stage() == Stage.PLANNED;
     if (begins) {
       saved = check(host, consent.dryRun ? saved : reread(host, file, saved));
@@ -101,35 +101,82 @@ final class MigrateStartCommand implements Callable<Integer> {
             InScript.ASKS_OR_FAILS)) {
       return;
     }
-    if (begins) {
-      saved = awaitOthers(host, file, saved);
-      record = new HostRecord(Stage.PAUSING, record.file(), host.docker().info());
+    perform(steps, host, record, saved, limit);
+  }
+
+  private void perform(
+      List<Start> steps, MovingHost host, HostRecord begun, SavedSwarm planned, Duration limit)
+      throws IOException {
+    SavedSwarmFile file = host.file(begun);
+    DockerSwarm docker = new DockerSwarm(host.engine(), host.progress());
+    boolean sendsLogins = withRegistryAuth || begun.sendsLogins();
+    HostRecord record = sendsLogins ? begun.withLogins() : begun;
+    SavedSwarm saved = planned;
+    Map<String, String> logins = Map.of();
+    ArrayNode imported = PlainJson.MAPPER.createArrayNode();
+    if (!steps.contains(Start.RECORD_PAUSING) && sendsLogins) {
+      logins = logins(saved, host.progress());
+      host.folder().write(record);
     }
-    Map<String, String> logins = sendsLogins ? logins(saved, host.progress()) : Map.of();
-    record = host.folder().write(sendsLogins ? record.withLogins() : record);
-    if (record.stage() == Stage.PAUSING) {
-      swarm.pause();
-      saved = saved.with(SwarmReader.source(host.engine()).withNodes(saved.inventory().nodes()));
-      List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
-      if (!refusals.isEmpty()) {
-        swarm.activate(saved.inventory());
-        host.folder().write(record.at(Stage.PLANNED));
-        throw new CommandFailed(
-            "nothing was stopped, as the swarm has just changed: " + String.join("; ", refusals));
+    for (Start step : steps) {
+      switch (step) {
+        case AWAIT_HOSTS -> saved = awaitOthers(host, file, saved);
+        case RECORD_PAUSING -> {
+          logins = sendsLogins ? logins(saved, host.progress()) : logins;
+          record =
+              host.folder()
+                  .write(
+                      new HostRecord(
+                          Stage.PAUSING,
+                          record.file(),
+                          host.docker().info(),
+                          List.of(),
+                          sendsLogins,
+                          null));
+        }
+        case PAUSE_DOCKER -> saved = pause(host, record, saved, docker);
+        case RECORD_STOPPING -> {
+          file.write(saved);
+          record = host.folder().write(record.at(Stage.STOPPING));
+        }
+        case STOP_TASKS -> {
+          host.progress().say("Stopping the tasks of Docker Swarm");
+          docker.stopTasks(saved.inventory());
+        }
+        case RECORD_LEAVING -> record = host.recordLeaving(record);
+        case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
+        case CREATE_SWARM -> {
+          ObjectNode addresses = host.docker().directory().addresses();
+          addresses.put("AdvertiseAddr", EngineMembership.ownAddress(record, addresses));
+          host.skep().create(saved, addresses);
+        }
+        case CREATE_OBJECTS -> imported = createObjects(host, record, saved, logins);
+        case LABEL_NODES ->
+            imported =
+                requireDone(
+                    importOf(host, saved, logins).run(MigrateStartCommand::isLabel),
+                    host.progress());
+        case RECORD_MOVED -> record = host.folder().write(record.at(Stage.MOVED));
+        case SETTLE_IN -> awaitServices(host, record, saved, imported, limit);
       }
-      file.write(saved);
-      record = host.folder().write(record.at(Stage.STOPPING));
     }
-    if (record.stage() == Stage.STOPPING) {
-      host.progress().say("Stopping the tasks of Docker Swarm");
-      swarm.stopTasks(saved.inventory());
+  }
+
+  /** Returns the swarm as it is once nothing can change it; refuses if it can no longer move. */
+  private static SavedSwarm pause(
+      MovingHost host, HostRecord record, SavedSwarm before, DockerSwarm docker)
+      throws IOException {
+    docker.pause();
+    SavedSwarm saved =
+        before.with(SwarmReader.source(host.engine()).withNodes(before.inventory().nodes()));
+    List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
+    if (!refusals.isEmpty()) {
+      docker.activate(saved.inventory());
+      host.folder().write(record.at(Stage.PLANNED));
+      throw new CommandFailed(
+          "nothing was stopped, as the swarm has just changed: " + String.join("; ", refusals));
     }
-    record = host.leaveDockerSwarm(record);
-    ObjectNode addresses = host.docker().directory().addresses();
-    host.skep()
-        .create(
-            saved, addresses.put("AdvertiseAddr", EngineMembership.ownAddress(record, addresses)));
-    fill(host, record, saved, logins, limit);
+    return saved;
   }
 
   private static SavedSwarm check(MovingHost host, SavedSwarm saved) throws IOException {
@@ -187,33 +234,43 @@ final class MigrateStartCommand implements Callable<Integer> {
     return logins;
   }
 
-  /** Creates the objects in Skep, and waits for the services. */
-  private void fill(
-      MovingHost host,
-      HostRecord record,
-      SavedSwarm saved,
-      Map<String, String> logins,
-      Duration limit)
+  private static SwarmImport importOf(
+      MovingHost host, SavedSwarm saved, Map<String, String> logins) {
+    return new SwarmImport(
+        saved.inventory(), saved.secretValues(), saved.scope(), host.skep().api(), logins);
+  }
+
+  private static boolean isLabel(ImportStep step) {
+    return step.action() == ImportStep.Action.LABEL;
+  }
+
+  /** Creates the objects in Skep, and returns what was done for each. */
+  private ArrayNode createObjects(
+      MovingHost host, HostRecord record, SavedSwarm saved, Map<String, String> logins)
       throws IOException {
     Progress progress = host.progress();
     ApiClient skep = host.skep().api();
-    SwarmImport copy =
-        new SwarmImport(saved.inventory(), saved.secretValues(), saved.scope(), skep, logins);
-    Arrival arrival = new Arrival(saved.inventory(), skep);
-    boolean creates = record.stage().isBefore(Stage.MOVED);
-    if (creates && !(others(saved).isEmpty() && record.attachments().isEmpty())) {
+    SwarmImport copy = importOf(host, saved, logins);
+    if (!(others(saved).isEmpty() && record.attachments().isEmpty())) {
       copy.run(step -> !(step.work() instanceof ImportStep.CreateService));
       new PlainContainers(skep).attach(record.attachments()); // Services may need them.
       // Otherwise all replicas would start on this host.
+      Arrival arrival = new Arrival(saved.inventory(), skep);
       Optional<String> _ = progress.await(JOIN_LIMIT, () -> arrival.absent(others(saved)));
     }
-    // What the operator has removed since the move stays removed.
-    ArrayNode steps = copy.run(step -> creates || step.action() == ImportStep.Action.LABEL);
-    requireDone(steps, progress);
-    if (creates && saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
+    ArrayNode steps = requireDone(copy.run(_ -> true), progress);
+    if (saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
       progress.say("The new key to unlock managers, which you must keep: " + host.skep().lock());
     }
-    HostRecord moved = host.folder().write(record.at(Stage.MOVED));
+    return steps;
+  }
+
+  private void awaitServices(
+      MovingHost host, HostRecord moved, SavedSwarm saved, ArrayNode steps, Duration limit)
+      throws IOException {
+    Progress progress = host.progress();
+    SwarmImport copy = importOf(host, saved, Map.of());
+    Arrival arrival = new Arrival(saved.inventory(), host.skep().api());
     progress.say("Skep has all services");
     // What needs a host that moves later cannot run, however long this waits.
     List<String> later = new ArrayList<>(arrival.absentWithData());
@@ -224,7 +281,7 @@ final class MigrateStartCommand implements Callable<Integer> {
             () -> {
               List<String> absent = arrival.absent(others(saved));
               if (!absent.isEmpty() || arrival.hasPausedNode()) {
-                copy.run(step -> step.action() == ImportStep.Action.LABEL);
+                copy.run(MigrateStartCommand::isLabel);
               }
               return absent.isEmpty() ? arrival.starting(without) : absent;
             });
@@ -235,7 +292,7 @@ final class MigrateStartCommand implements Callable<Integer> {
             FIND_LIMIT,
             () -> {
               if (!arrival.unplaced().isEmpty()) {
-                copy.run(step -> step.action() == ImportStep.Action.LABEL);
+                copy.run(MigrateStartCommand::isLabel);
               }
               return arrival.unplaced();
             })
@@ -261,7 +318,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     progress.say("The swarm has moved. When everything works, run 'skep migrate finish' here.");
   }
 
-  private static void requireDone(ArrayNode steps, Progress progress) {
+  private static ArrayNode requireDone(ArrayNode steps, Progress progress) {
     ArrayNode failed = PlainJson.MAPPER.createArrayNode();
     for (JsonNode step : steps) {
       if (step.path("action").asText().equals("failed")) {
@@ -273,5 +330,6 @@ final class MigrateStartCommand implements Callable<Integer> {
       throw new CommandFailed(
           "not all was created in Skep; run this again, or run 'skep migrate back'");
     }
+    return steps;
   }
 }

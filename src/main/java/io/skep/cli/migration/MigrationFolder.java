@@ -3,6 +3,7 @@ package io.skep.cli.migration;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
+import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -62,12 +63,12 @@ record MigrationFolder(Path data) {
 
   /** Returns the record of a migration that is planned or under way. */
   Optional<HostRecord> read() throws IOException {
-    return stored().filter(host -> host.stage() != HostRecord.Stage.RETURNED);
+    return stored().filter(host -> host.stage() != Stage.RETURNED);
   }
 
   /** Returns the record of a way back that has left services waiting for their hosts. */
   Optional<HostRecord> returned() throws IOException {
-    return stored().filter(host -> host.stage() == HostRecord.Stage.RETURNED);
+    return stored().filter(host -> host.stage() == Stage.RETURNED);
   }
 
   private Optional<HostRecord> stored() throws IOException {

@@ -3,7 +3,7 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.migration.HostRecord.Stage;
+import io.skep.migration.Stage;
 import io.skep.model.SnapEngine;
 import io.skep.model.UrlText;
 import java.io.IOException;
@@ -27,13 +27,13 @@ record MovingHost(
     return new SavedSwarmFile(Path.of(host.file()), folder.key());
   }
 
-  /** Fails if the host is on its way back. */
-  static HostRecord forward(HostRecord host) {
-    if (host.stage() == Stage.RETURNING) {
+  /** Returns the steps of a move; fails if there are none, as the host is on its way back. */
+  static <S> List<S> forward(List<S> steps) {
+    if (steps.isEmpty()) {
       throw new CommandFailed(
           "this host is on its way back to Docker Swarm; run 'skep migrate back' to its end first");
     }
-    return host;
+    return steps;
   }
 
   /** Returns what only this host can tell against its move, each with a remedy. */
@@ -98,15 +98,14 @@ record MovingHost(
     directory.dropLinks();
   }
 
-  /** Notes the networks of plain containers, and leaves Docker Swarm. */
-  HostRecord leaveDockerSwarm(HostRecord before) throws IOException {
-    HostRecord host = before;
-    PlainContainers plain = new PlainContainers(engine);
-    if (host.stage().isBefore(Stage.LEAVING)) {
-      host = folder.write(host.with(plain.attachments()).at(Stage.LEAVING));
-    }
+  /** Notes the networks of plain containers, which are gone once the engine has left. */
+  HostRecord recordLeaving(HostRecord host) throws IOException {
+    return folder.write(host.with(new PlainContainers(engine).attachments()).at(Stage.LEAVING));
+  }
+
+  void leaveDockerSwarm(HostRecord host) throws IOException {
     if (docker.isInSwarm()) {
-      plain.detachStopped(host.attachments());
+      new PlainContainers(engine).detachStopped(host.attachments());
       EngineGossip gossip = new EngineGossip(engine, progress);
       if (!host.movesFirst()) {
         gossip.awaitTurn(host.membership().path("NodeAddr").asText());
@@ -119,7 +118,6 @@ record MovingHost(
                 .formatted(EngineGossip.PORT));
       }
     }
-    return host;
   }
 
   /** Connects plain containers to the networks of the swarm with this API. */
