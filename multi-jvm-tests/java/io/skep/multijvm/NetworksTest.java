@@ -1,6 +1,7 @@
 package io.skep.multijvm;
 
 import static io.skep.testbed.Wait.await;
+import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
@@ -396,7 +397,7 @@ final class NetworksTest {
     docker(0).ok("service", "scale", "-d", "web=" + (HOST_COUNT + 1));
     await().until(() -> addresses(2, "web", "tasks.web").size() == HOST_COUNT + 1);
     List<String> count = List.of("sh", "-c", "grep -ls '[S]tandInNameServer' /proc/[0-9]*/cmdline");
-    assertThat(Ran.of(swarm.host(2).inside(count)).out()).hasLineCount(1);
+    eventually(() -> assertThat(Ran.of(swarm.host(2).inside(count)).out()).hasLineCount(1));
   }
 
   /** A task leaves all balancers before it stops, and ends the requests that it has. */

@@ -8,6 +8,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ListenAddress;
 import io.skep.cli.Main;
@@ -77,16 +78,19 @@ public final class LocalDaemon implements AutoCloseable {
     return daemon.routeNames();
   }
 
-  /** The swarm as the routes of this manager see it. The daemon does not hand it out. */
+  /** The swarm as the routes of this manager see it. */
   public ActiveSwarm swarm() {
+    return lifecycle().manager().orElseThrow();
+  }
+
+  /** The daemon does not hand this out, and {@code /info} needs an engine. */
+  private SwarmLifecycle lifecycle() {
     try {
       Field started = Daemon.class.getDeclaredField("started");
       started.setAccessible(true);
       return ((Collection<?>) started.get(daemon))
           .stream()
-              .flatMap(
-                  part ->
-                      part instanceof SwarmLifecycle it ? it.manager().stream() : Stream.empty())
+              .flatMap(part -> part instanceof SwarmLifecycle it ? Stream.of(it) : Stream.empty())
               .findFirst()
               .orElseThrow();
     } catch (ReflectiveOperationException e) {
@@ -115,8 +119,7 @@ public final class LocalDaemon implements AutoCloseable {
     String token = manager.get("/swarm").at("/JoinTokens/" + role).asText();
     join("127.0.0.1:" + FreePorts.next(), address, token);
     await("the role " + role)
-        .until(
-            () -> get("/info").at("/Swarm/ControlAvailable").asBoolean() == role.equals("Manager"));
+        .until(() -> lifecycle().manager().isPresent() == role.equals("Manager"));
   }
 
   /** Joins with a token, and waits until this node is a member. */
@@ -125,8 +128,7 @@ public final class LocalDaemon implements AutoCloseable {
         "{'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':'%s'}"
             .formatted(listenAddress, managerAddress, token);
     if (skep("api", "POST", "/swarm/join", "-d", body.replace('\'', '"')).continuesInBackground()) {
-      await("the join")
-          .until(() -> get("/info").at("/Swarm/LocalNodeState").asText(), "active"::equals);
+      await("the join").until(lifecycle()::state, LocalNodeState.ACTIVE::equals);
     }
   }
 
