@@ -174,6 +174,16 @@ final class RoomsTest {
             "model.Release"); // reads its version from the jar
   }
 
+  /** Under the simulation's clock, anything else would hang or differ between runs. */
+  @Test
+  void theLeadersWorkOnNodesBlocksAndReadsTheTimeOnlyThroughItsWorkers() {
+    Pattern own =
+        Pattern.compile(
+            "java\\.lang\\.(Thread|System\\.nanoTime).*|java\\.time\\.\\w+\\.now.*"
+                + "|java\\.util\\.concurrent\\.(locks\\.|Semaphore|CompletableFuture\\.(join|get)\\().*");
+    assertThat(using(own, in("leader.nodework"))).containsOnly("leader.nodework.NodeJob");
+  }
+
   @Test
   void decisionsAreMadeOnTypedSpecs() {
     assertThat(using(TREES, in("migration.compose", "compose").negate().and(RoomsTest::isPure)))

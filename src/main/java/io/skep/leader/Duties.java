@@ -21,6 +21,14 @@ import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.nodework.DataMoves;
+import io.skep.leader.nodework.ImageSender;
+import io.skep.leader.nodework.NodeWork;
+import io.skep.leader.nodework.NodeWorkDriver;
+import io.skep.leader.nodework.PullsAhead;
+import io.skep.leader.nodework.SecondCopies;
+import io.skep.leader.nodework.TakeOvers;
+import io.skep.leader.term.Term;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.ConstraintEnforcer;
@@ -44,8 +52,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Every control loop of the swarm. Each keeps nothing that it cannot rebuild from the view, so it
@@ -128,10 +138,7 @@ public final class Duties {
     all.addAll(
         orchestration(term, manager.monitoring(), manager.agents(), outside.secretDrivers()));
     all.add(plans("deployments", term, new DeploymentPlanner(term.limits())));
-    all.add(
-        Duty.of(
-            "take-overs",
-            _ -> OwnThreads.of(failed -> TakeOvers.lead(term, manager.questions(), failed))));
+    all.add(onNodes("take-overs", term, manager, () -> List.of(new TakeOvers(term))));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
@@ -145,14 +152,11 @@ public final class Duties {
     all.add(webhooks(term, manager));
     all.add(lastOutput(manager));
     all.add(packetSizes(term, manager));
+    all.add(onNodes("pulls-ahead", term, manager, () -> List.of(new PullsAhead())));
+    all.add(onNodes("moves", term, manager, () -> List.of(new DataMoves())));
     all.add(
-        Duty.of(
-            "pulls-ahead",
-            _ -> OwnThreads.of(failed -> PullsAhead.lead(term, manager.questions(), failed))));
-    ImageSending images = new ImageSending(term, manager.questions(), manager.progress());
-    all.add(Duty.of("moves", _ -> OwnThreads.of(failed -> DataMoves.lead(term, images, failed))));
-    all.add(
-        Duty.of("image-sender", _ -> OwnThreads.of(failed -> ImageSender.lead(images, failed))));
+        onNodes(
+            "image-sender", term, manager, () -> List.of(new ImageSender(), new SecondCopies())));
     all.add(
         Duty.of(
             "local-volumes",
@@ -190,6 +194,29 @@ public final class Duties {
         _ ->
             PlanExecutor.create(
                 planner, term.view(), term.commands(), term.committed(), term.clock()));
+  }
+
+  private static Duty<?> onNodes(
+      String name, Term term, Manager manager, Supplier<List<NodeWork<?>>> works) {
+    return Duty.of(
+        name,
+        _ ->
+            OwnThreads.of(
+                failed -> {
+                  CompletableFuture<Boolean> ended = new CompletableFuture<>();
+                  var context =
+                      new NodeWorkDriver.Context(
+                          term,
+                          manager.questions(),
+                          manager.progress(),
+                          new VirtualThreadWorkers(name, failed, ended));
+                  List<Runnable> ends =
+                      works.get().stream().map(work -> NodeWorkDriver.lead(work, context)).toList();
+                  return () -> {
+                    ends.forEach(Runnable::run);
+                    ended.complete(true);
+                  };
+                }));
   }
 
   private static Duty<?> dispatcher(

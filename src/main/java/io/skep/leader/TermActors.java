@@ -8,6 +8,7 @@ import io.skep.command.PendingAnswers;
 import io.skep.command.SwarmClock;
 import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.term.Term;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;

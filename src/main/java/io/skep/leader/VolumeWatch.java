@@ -5,6 +5,7 @@ import io.skep.entity.move.MoveEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.TaskEvent;
+import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;

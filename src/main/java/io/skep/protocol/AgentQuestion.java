@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a manager asks a node, mostly to find faults in the swarm's networks; answered by an {@link
- * AgentAnswer}. The names on the wire never change.
+ * What a manager asks a node; answered by an {@link AgentAnswer}. The names on the wire never
+ * change.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "q")
 @JsonSubTypes({
@@ -47,6 +47,13 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.CancelTransfer.class, name = "cancel-transfer"),
 })
 public sealed interface AgentQuestion {
+
+  /** A question that gets either an answer of one type, or {@link AgentAnswer.Unable}. */
+  sealed interface Typed<A extends AgentAnswer> extends AgentQuestion {
+    /** Returns that type. */
+    Class<A> answerType();
+  }
+
   /**
    * Stop a container of a Compose project, give it a restart policy, and start it; in this order.
    * Only asked in a swarm of format 4.
@@ -61,7 +68,12 @@ public sealed interface AgentQuestion {
       boolean start,
       String restart,
       boolean awaitsHealth)
-      implements AgentQuestion {}
+      implements Typed<AgentAnswer.ContainerChanged> {
+    @Override
+    public Class<AgentAnswer.ContainerChanged> answerType() {
+      return AgentAnswer.ContainerChanged.class;
+    }
+  }
 
   /** What a node does with its local volumes for a move. Only asked in a swarm of format 4. */
   sealed interface AboutMove extends AgentQuestion {}
@@ -71,10 +83,16 @@ public sealed interface AgentQuestion {
    *
    * @param sizes whether to count bytes and files, which takes as long as {@code du}
    */
-  record SurveyVolumes(List<String> volumes, boolean sizes) implements AboutMove {
+  record SurveyVolumes(List<String> volumes, boolean sizes)
+      implements AboutMove, Typed<AgentAnswer.Surveyed> {
     /** Copies the list. */
     public SurveyVolumes {
       volumes = List.copyOf(volumes);
+    }
+
+    @Override
+    public Class<AgentAnswer.Surveyed> answerType() {
+      return AgentAnswer.Surveyed.class;
     }
   }
 
@@ -84,10 +102,16 @@ public sealed interface AgentQuestion {
    *
    * @param version the index of the event behind the order
    */
-  record AdoptVolumes(String move, long version, List<String> volumes) implements AboutMove {
+  record AdoptVolumes(String move, long version, List<String> volumes)
+      implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
     /** Copies the list. */
     public AdoptVolumes {
       volumes = List.copyOf(volumes);
+    }
+
+    @Override
+    public Class<AgentAnswer.VolumesChanged> answerType() {
+      return AgentAnswer.VolumesChanged.class;
     }
   }
 
@@ -99,10 +123,15 @@ public sealed interface AgentQuestion {
    * @param to the host name of the node that has them now
    */
   record SetVolumesAside(String move, long version, List<String> volumes, String to)
-      implements AboutMove {
+      implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
     /** Copies the list. */
     public SetVolumesAside {
       volumes = List.copyOf(volumes);
+    }
+
+    @Override
+    public Class<AgentAnswer.VolumesChanged> answerType() {
+      return AgentAnswer.VolumesChanged.class;
     }
   }
 
@@ -115,10 +144,15 @@ public sealed interface AgentQuestion {
    */
   record DiscardVolumes(
       String move, long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> keep)
-      implements AboutMove {
+      implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
     /** Takes an absent list as empty. */
     public DiscardVolumes {
       keep = keep == null ? List.of() : List.copyOf(keep);
+    }
+
+    @Override
+    public Class<AgentAnswer.VolumesChanged> answerType() {
+      return AgentAnswer.VolumesChanged.class;
     }
   }
 
@@ -148,10 +182,21 @@ public sealed interface AgentQuestion {
    * Take part in a transfer, or go on with it, and say how far it is. Only asked in a swarm of
    * format 4.
    */
-  record Transfer(Ticket ticket, boolean sends, Cargo cargo) implements AgentQuestion {}
+  record Transfer(Ticket ticket, boolean sends, Cargo cargo)
+      implements Typed<AgentAnswer.Transferred> {
+    @Override
+    public Class<AgentAnswer.Transferred> answerType() {
+      return AgentAnswer.Transferred.class;
+    }
+  }
 
   /** End the transfer whose ticket has this id. */
-  record CancelTransfer(String id) implements AgentQuestion {}
+  record CancelTransfer(String id) implements Typed<AgentAnswer.Done> {
+    @Override
+    public Class<AgentAnswer.Done> answerType() {
+      return AgentAnswer.Done.class;
+    }
+  }
 
   /** Which of these things does the host have? Nodes before format 4 are not asked. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}
@@ -171,26 +216,47 @@ public sealed interface AgentQuestion {
    *
    * @param auth null if the registry needs no credentials; the agent never stores them
    */
-  record PullImage(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
+  record PullImage(String image, @Nullable RegistryAuth auth) implements Typed<AgentAnswer.Pulled> {
+    @Override
+    public Class<AgentAnswer.Pulled> answerType() {
+      return AgentAnswer.Pulled.class;
+    }
+  }
 
   /** Which images do these names mean on the node? Nodes before format 4 are not asked. */
-  record FindImages(List<String> names) implements AgentQuestion {
+  record FindImages(List<String> names) implements Typed<AgentAnswer.Images> {
     /** Copies the list. */
     public FindImages {
       names = List.copyOf(names);
     }
+
+    @Override
+    public Class<AgentAnswer.Images> answerType() {
+      return AgentAnswer.Images.class;
+    }
   }
 
   /** Could the node pull this image? Nodes before format 4 are not asked. */
-  record AskRegistry(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
+  record AskRegistry(String image, @Nullable RegistryAuth auth)
+      implements Typed<AgentAnswer.RegistrySaid> {
+    @Override
+    public Class<AgentAnswer.RegistrySaid> answerType() {
+      return AgentAnswer.RegistrySaid.class;
+    }
+  }
 
   /**
-   * Keep this image if you have it under its name, and let the tasks go on that wait for it.
-   * Answered by {@link AgentAnswer.Pulled}. Only asked in a swarm of format 4.
+   * Keep this image if you have it under its name, and let the tasks go on that wait for it. Only
+   * asked in a swarm of format 4.
    *
    * @param failure why it cannot be sent, with which those tasks fail; empty while it may come
    */
-  record KeepImage(PinnedImage image, String failure) implements AgentQuestion {}
+  record KeepImage(PinnedImage image, String failure) implements Typed<AgentAnswer.Pulled> {
+    @Override
+    public Class<AgentAnswer.Pulled> answerType() {
+      return AgentAnswer.Pulled.class;
+    }
+  }
 
   /**
    * Mount an attached volume, and let these tasks start with it. Only nodes with its driver are

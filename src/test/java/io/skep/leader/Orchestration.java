@@ -3,6 +3,7 @@ package io.skep.leader;
 import io.skep.command.Commands;
 import io.skep.command.SwarmClock;
 import io.skep.dispatcher.NoProbes;
+import io.skep.leader.term.Term;
 import io.skep.model.IdSource;
 import io.skep.model.Sealed;
 import io.skep.model.limit.Limits;

@@ -172,7 +172,7 @@ public final class CarelessStory {
         disks.add(
             swarm.join(
                 number == 0 ? spec.withRole(NodeRole.MANAGER) : spec,
-                Specs.description("n" + number, 8).withRelease(Release.CURRENT)));
+                Specs.description("n" + number, 8)));
     disk.node.install(VolumeDrivers.NONE, () -> ledger.writeIfStarted(disk));
     return disk;
   }

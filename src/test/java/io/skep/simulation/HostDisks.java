@@ -51,9 +51,9 @@ final class HostDisks implements MoveDisks {
 
   HostDisks(SimulatedSwarm swarm) {
     this.swarm = swarm;
+    SimulatedMoves.equip(swarm, this);
     swarm.equipLeaders(
         leader -> {
-          var _ = new SimulatedMoves(swarm, leader, this);
           Instant since = swarm.clock().instant();
           swarm.time().after(Duration.ofMillis(500), () -> watch(leader, since, -1, 0));
         });

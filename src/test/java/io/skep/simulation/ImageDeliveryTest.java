@@ -166,7 +166,7 @@ final class ImageDeliveryTest {
     Deployment failed = bench.stacks.end(release(TWO, 3));
     assertThat(failed.state()).isEqualTo(DeploymentState.ROLLED_BACK);
     assertThat(Objects.requireNonNull(failed.failure()).reason())
-        .isEqualTo("the image " + TWO.tag() + " cannot be sent to n2 (no space left)");
+        .isEqualTo("the image " + TWO.tag() + " cannot be sent to n2 (n2: no space left)");
     assertThat(bench.running()).isEqualTo(before);
   }
 
@@ -207,6 +207,7 @@ final class ImageDeliveryTest {
   private String errorWithout(NodeId silent, Set<NodeId> targets) {
     SwarmView view = bench.swarm.view();
     ImageDelivery delivery = new ImageDelivery(ONE, targets, ImageDelivery.Copies.TWO, List.of());
+    int silences = 0;
     while (true) {
       switch (delivery.next(view)) {
         case ImageDelivery.Step.End(String error) -> {
@@ -216,7 +217,7 @@ final class ImageDeliveryTest {
         case ImageDelivery.Step.Ask(List<NodeId> asked) -> {
           for (NodeId node : asked) {
             if (node.equals(silent)) {
-              delivery.silent(node, "not connected");
+              delivery.silent(node, "not connected", ++silences < 3);
             } else {
               delivery.answered(node, nodes("m1").contains(node));
             }

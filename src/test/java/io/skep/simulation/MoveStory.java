@@ -73,7 +73,7 @@ public final class MoveStory {
     chance = swarm.chance();
     disks = new SimulatedDisks(swarm);
     hosts = new Hosts(swarm);
-    swarm.equipLeaders(leader -> new SimulatedMoves(swarm, leader, disks));
+    SimulatedMoves.equip(swarm, disks);
     swarm.listen((_, after, event) -> strike(after, event));
     new Administrator(swarm).initialize(Release.CURRENT.format());
   }

@@ -5,12 +5,15 @@ import io.skep.command.SwarmClock;
 import io.skep.dispatcher.SteppedDispatcher;
 import io.skep.entity.CommandResult;
 import io.skep.entity.task.TaskCommand;
+import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.Sealed;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -63,6 +66,8 @@ final class SimulatedLeader {
   private final Map<NodeId, Wire<DispatcherMessage>> wires = new HashMap<>();
   private final Laws laws;
   private final Deque<Runnable> placing = new ArrayDeque<>();
+  private final Term term;
+  private final List<Runnable> atDeath = new ArrayList<>();
   private SwarmView seen;
   private boolean alive = true;
   private boolean poked;
@@ -86,6 +91,17 @@ final class SimulatedLeader {
     this.chance = chance;
     this.weather = weather;
     this.laws = laws;
+    this.term =
+        new Term(
+            term,
+            live,
+            commands,
+            commands,
+            () -> live.current().index(),
+            clock,
+            ids,
+            Sealed::base64,
+            Limits.DEFAULT);
     this.unreachable = unreachable;
     this.listener = this::follow;
     this.seen = live.listen(listener);
@@ -119,6 +135,14 @@ final class SimulatedLeader {
     return commands;
   }
 
+  Term term() {
+    return term;
+  }
+
+  void atDeath(Runnable action) {
+    atDeath.add(action);
+  }
+
   boolean isAlive() {
     return alive;
   }
@@ -131,6 +155,7 @@ final class SimulatedLeader {
   void die() {
     alive = false;
     live.unlisten(listener);
+    atDeath.forEach(Runnable::run);
   }
 
   /** Returns the connection from this node to this leader. */

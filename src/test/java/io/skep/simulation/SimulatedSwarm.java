@@ -9,6 +9,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.Release;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.orchestrator.TrialSwarm;
@@ -222,7 +223,8 @@ final class SimulatedSwarm {
   }
 
   /** Adds a host. */
-  SimulatedNode join(NodeSpec spec, NodeDescription plain) {
+  SimulatedNode join(NodeSpec spec, NodeDescription given) {
+    NodeDescription plain = given.release() == null ? given.withRelease(Release.CURRENT) : given;
     NodeId id = new NodeId(ids.next());
     NodeDescription description = storage == null ? plain : storage.describe(id, plain);
     users.node(id, new NodeCommand.JoinNode(spec, description, Specs.status(true), null), user());

@@ -8,17 +8,17 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.leader.nodework.TakeOvers;
 import io.skep.model.DeploymentId;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.inventory.FoundContainer;
-import io.skep.model.limit.Limits;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.deploy.Rollout;
-import io.skep.orchestrator.deploy.TakeOverSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
 import io.skep.state.LocalData;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -45,9 +45,14 @@ final class StackTakeOverTest {
   private final SimulatedSwarm swarm = bench.stacks.swarm;
   private final Set<String> running = new HashSet<>(Set.of("s-db-1", "s-web-1"));
   private final List<String> done = new ArrayList<>();
+  private boolean obeys = true;
+
+  /** Whether the leader learns what the node has done. */
+  private boolean isHeard = true;
 
   @BeforeEach
   void runProject() {
+    SimulatedNodeWork.equip(swarm, this::obey, term -> List.of(new TakeOvers(term)));
     bench.takesOver = true;
     bench
         .on("n2")
@@ -59,22 +64,27 @@ final class StackTakeOverTest {
                 container("s", "web", "running no", ANONYMOUS + ":/cache")));
   }
 
-  /** Plays the node; unless it is heard, the leader does not learn what it has done. */
-  private void obey(DeploymentId id, boolean isHeard) {
-    TakeOverSteps steps =
-        new TakeOverSteps(Rollout.of(swarm.view(), id, swarm.clock().instant(), Limits.DEFAULT));
-    for (TakeOverSteps.Call call : steps.calls()) {
-      String name = call.container().name();
-      if (call.stop() && running.remove(name)) {
-        done.add("stop " + name);
-      }
-      if (call.start() && running.add(name)) {
-        done.add("start " + name + " " + call.restart());
-      }
-      if (isHeard) {
-        var _ = swarm.users().deployment(id, steps.ended(call.container(), ""), swarm.user());
-      }
+  /** Plays the node of the project. */
+  private AgentAnswer obey(SimulatedNode node, AgentQuestion question) {
+    var order = (AgentQuestion.ChangeContainer) question;
+    String name =
+        bench.on("n2").containers.stream()
+            .filter(it -> it.id().equals(order.container()))
+            .findFirst()
+            .orElseThrow()
+            .name();
+    if (obeys && order.stop() && running.remove(name)) {
+      done.add("stop " + name);
     }
+    if (obeys && order.start() && running.add(name)) {
+      done.add("start " + name + " " + order.restart());
+    }
+    return obeys && isHeard
+        ? new AgentAnswer.ContainerChanged("")
+        : AgentAnswer.Unable.NOT_CONNECTED;
+  }
+
+  private void assertNoTaskBesideTheProject() {
     if (!running.isEmpty()) {
       assertThat(swarm.view().tasks().values())
           .as("tasks beside the project")
@@ -83,7 +93,8 @@ final class StackTakeOverTest {
   }
 
   private Deployment end(DeploymentId id) {
-    return bench.stacks.end(id, () -> obey(id, true));
+    isHeard = true;
+    return bench.stacks.end(id, this::assertNoTaskBesideTheProject);
   }
 
   @Test
@@ -126,8 +137,9 @@ final class StackTakeOverTest {
   void clientsStopFirstAndAnUndoStartsThemLast() {
     assertThat(bench.stacks.forecast(bench.plan(FILES)).whole()).isTrue();
     DeploymentId id = bench.stacks.start(bench.plan(FILES));
+    isHeard = false;
     swarm.run(Duration.ofSeconds(2));
-    obey(id, false);
+    assertThat(done).containsExactly("stop s-web-1");
     swarm.killLeader();
     assertThat(end(id).state()).isEqualTo(DeploymentState.SUCCEEDED);
     assertThat(bench.hostsOf("db")).containsExactly("n2");
@@ -269,13 +281,12 @@ final class StackTakeOverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
-  void afterACancelAtAnyMomentTheProjectRunsAgain(int seconds) {
+  @ValueSource(ints = {0, 10, 30, 60, 100, 200, 500, 1000, 2000, 3000, 4000})
+  void afterACancelAtAnyMomentTheProjectRunsAgain(int millis) {
     DeploymentId id = bench.stacks.start(bench.plan(FILES));
-    for (int i = 1; i <= seconds; i++) {
-      swarm.run(Duration.ofSeconds(1));
-      obey(id, i < seconds);
-    }
+    swarm.run(Duration.ofMillis(millis));
+    isHeard = false;
+    swarm.run(Duration.ofMillis(Math.min(millis, 1000)));
     bench.stacks.cancel(id, true);
     assertThat(end(id).state()).isEqualTo(DeploymentState.ROLLED_BACK);
     assertThat(running).containsExactlyInAnyOrder("s-db-1", "s-web-1");
@@ -284,6 +295,7 @@ final class StackTakeOverTest {
 
   @Test
   void aNodeThatNeverAnswersFailsItWithoutStartingAnything() {
+    obeys = false;
     Deployment ended = bench.stacks.end(bench.stacks.start(bench.plan(FILES)));
     assertThat(ended.state()).isEqualTo(DeploymentState.FAILED);
     assertThat(ended.failure().reason()).contains("it is not known to have stopped");

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
 import io.skep.agent.transfer.NodeTransfers;
-import io.skep.leader.Transfers;
+import io.skep.leader.nodework.NodeJob;
+import io.skep.leader.nodework.TestJobs;
+import io.skep.leader.nodework.Transfers;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Cargo;
 import io.skep.protocol.Ticket;
-import io.skep.state.SwarmView;
+import io.skep.state.LiveView;
 import io.skep.testdata.TestPki;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -71,8 +73,9 @@ final class TransfersTest {
   @Parameter private NodeId manager;
 
   private final Map<NodeId, NodeTransfers> nodes = new ConcurrentHashMap<>();
-  private final Transfers transfers =
-      new Transfers(SwarmView::empty, (node, question, _) -> ask(node, question));
+  private final NodeJob job =
+      TestJobs.of(new LiveView(), (node, question, _) -> ask(node, question));
+  private final Transfers transfers = new Transfers(job, job.questions());
 
   @BeforeEach
   void open() {

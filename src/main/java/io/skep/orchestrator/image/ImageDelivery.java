@@ -35,15 +35,6 @@ public final class ImageDelivery {
   private static final int MOST_SENT = 16;
   private static final int MOST_PER_SENDER = 4;
 
-  /** With a pause before each question, that is enough for nodes to connect to a new leader. */
-  private static final int MOST_SILENCES = 15;
-
-  /**
-   * The same for a node that is not ready, or has no engine. No task lands there, so it is passed
-   * over in the end.
-   */
-  private static final int MOST_ABSENCES = 4;
-
   /** A sender gets a second try for a receiver, as it then reads the image in another way. */
   private static final int FAULT = 3;
 
@@ -55,7 +46,10 @@ public final class ImageDelivery {
   private final Copies copies;
   private final List<Placement> placements;
   private final Map<NodeId, Boolean> has = new TreeMap<>();
-  private final Map<NodeId, Integer> silences = new HashMap<>();
+
+  /** The nodes that have left a question unanswered, with whether they are worth asking again. */
+  private final Map<NodeId, Boolean> silences = new HashMap<>();
+
   private final Map<Way, Integer> failures = new HashMap<>();
   private final Map<NodeId, String> errors = new TreeMap<>();
   private boolean isDisturbed;
@@ -107,11 +101,12 @@ public final class ImageDelivery {
   /** Notes whether a node has the image. */
   public void answered(NodeId node, boolean hasImage) {
     has.put(node, hasImage);
+    silences.remove(node);
   }
 
   /** Notes that a node has given no answer, and why. */
-  public void silent(NodeId node, String why) {
-    silences.merge(node, 1, Integer::sum);
+  public void silent(NodeId node, String why, boolean isWorthRetrying) {
+    silences.put(node, isWorthRetrying);
     errors.put(node, why);
   }
 
@@ -201,10 +196,13 @@ public final class ImageDelivery {
                     .formatted(absent(view), undelivered(view, candidates.getFirst())));
   }
 
+  /**
+   * No task lands on a node that is not ready or has no engine, so it is passed over in the end.
+   */
   private boolean isAway(SwarmView view, NodeId id) {
     Node node = node(view, id);
     return (!node.isReady() || node.condition(NodeCondition.Type.ENGINE_UNAVAILABLE).isPresent())
-        && silences.getOrDefault(id, 0) >= MOST_ABSENCES;
+        && !silences.getOrDefault(id, true);
   }
 
   private static Step ask(Stream<NodeId> nodes) {
@@ -213,8 +211,7 @@ public final class ImageDelivery {
 
   /** Asks silent nodes again after a pause, and in the end gives up with this error. */
   private Step askAgain(List<NodeId> silent, Supplier<String> error) {
-    List<NodeId> left =
-        silent.stream().filter(node -> silences.getOrDefault(node, 0) < MOST_SILENCES).toList();
+    List<NodeId> left = silent.stream().filter(node -> silences.getOrDefault(node, true)).toList();
     if (left.isEmpty()) {
       return new Step.End(error.get());
     }

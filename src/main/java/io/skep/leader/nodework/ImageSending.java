@@ -1,8 +1,11 @@
-package io.skep.leader;
+package io.skep.leader.nodework;
+
+import static io.skep.leader.nodework.NodeQuestions.CALLED_OFF;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.request.RequestServed;
 import io.skep.entity.service.Service;
+import io.skep.leader.nodework.NodeQuestions.Reply;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -19,7 +22,6 @@ import io.skep.orchestrator.image.ImageDelivery.Step;
 import io.skep.orchestrator.image.ImageDelivery.Way;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
-import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.Cargo;
 import io.skep.protocol.ImageCargo;
 import io.skep.protocol.RegistryAuth;
@@ -27,24 +29,16 @@ import io.skep.protocol.TransferProgress;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out an {@link ImageDelivery}. Its methods block. Thread-safe. */
-record ImageSending(Term term, AgentQuestions agents, TransferProgress progress) {
-  static final Principal PRINCIPAL = Principal.system("image-sender");
-  static final Duration PAUSE = Duration.ofSeconds(2);
+record ImageSending(NodeJob job, NodeQuestions nodes) {
+  private static final Principal PRINCIPAL = Principal.system("image-sender");
+  private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  private static final String SILENT = "it does not answer";
-  private static final String CALLED_OFF = "it was called off";
   private static final Duration ANSWER = Duration.ofSeconds(10);
   private static final Duration PULL = Duration.ofHours(1);
   private static final Duration LOOK = Duration.ofMillis(100);
@@ -58,7 +52,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
 
   /** Gives a node the image of a task that is to start there, from a registry or another node. */
   Optional<Lack> ensure(NodeId node, ServiceId id, TaskSpec task, BooleanSupplier wanted) {
-    Versioned<Service> service = term.view().current().service(id).orElse(null);
+    Versioned<Service> service = job.view().service(id).orElse(null);
     String image = Optional.ofNullable(task.containerSpec()).map(ContainerSpec::image).orElse("");
     PinnedImage pinned = PinnedImage.of(image).orElse(null);
     if (service == null) {
@@ -71,54 +65,46 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
       // A delivery passes over a node that is away.
       return error.isEmpty() && has(node, pinned)
           ? Optional.empty()
-          : Optional.of(new Lack(error.isEmpty() ? SILENT : error, false));
+          : Optional.of(new Lack(error.isEmpty() ? "it does not answer" : error, false));
     }
-    AgentAnswer answer = ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
-    if (answer instanceof AgentAnswer.Images(var found) && !found.isEmpty()) {
+    Reply<AgentAnswer.Images> images =
+        nodes.ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
+    if (images.answer() == null) {
+      return Optional.of(new Lack(images.error(), false));
+    }
+    if (!images.answer().found().isEmpty()) {
       return Optional.empty();
     }
-    Sealed sealed = service.value().registryAuth();
-    RegistryAuth auth = sealed == null ? null : new RegistryAuth(term.decrypter().open(sealed));
+    RegistryAuth auth = registryAuth(job, service.value());
     if (PullPolicy.of(task).orElse(null) != PullPolicy.NEVER) {
-      answer = pull(node, new AgentQuestion.PullImage(image, auth), wanted);
+      Reply<AgentAnswer.Pulled> pulled =
+          nodes.ask(node, new AgentQuestion.PullImage(image, auth), PULL, wanted);
+      if (pulled.answer() == null) {
+        return Optional.of(new Lack(pulled.error(), false));
+      }
+      if (pulled.answer().there()) {
+        return Optional.empty();
+      }
     }
-    if (answer instanceof AgentAnswer.Unable(String why)) {
-      return Optional.of(new Lack(why, false));
-    }
-    if (answer.equals(new AgentAnswer.Pulled(true))) {
-      return Optional.empty();
-    }
-    String reason =
-        ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER)
-                    instanceof AgentAnswer.RegistrySaid(String error)
-                && !error.isEmpty()
-            ? ": " + error
-            : "";
+    AgentAnswer.RegistrySaid said =
+        nodes.ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER).answer();
+    String reason = said == null || said.error().isEmpty() ? "" : ": " + said.error();
     return Optional.of(
         new Lack("it cannot pull the image " + image.replaceFirst("@.*", "") + reason, true));
   }
 
-  private AgentAnswer pull(NodeId node, AgentQuestion order, BooleanSupplier wanted) {
-    var answer = agents.ask(node, order, PULL).toCompletableFuture();
-    while (!answer.isDone() && wanted.getAsBoolean()) {
-      LockSupport.parkNanos(LOOK.toNanos());
-    }
-    return answer
-        .getNow(Optional.of(new AgentAnswer.Unable(CALLED_OFF)))
-        .orElse(new AgentAnswer.Unable(SILENT));
+  static @Nullable RegistryAuth registryAuth(NodeJob job, Service service) {
+    Sealed sealed = service.registryAuth();
+    return sealed == null ? null : new RegistryAuth(job.term().decrypter().open(sealed));
   }
 
   private boolean has(NodeId node, PinnedImage image) {
-    return ask(node, new AgentQuestion.KeepImage(image, ""), ANSWER)
-        .equals(new AgentAnswer.Pulled(true));
+    return new AgentAnswer.Pulled(true).equals(keep(node, image, "").answer());
   }
 
-  AgentAnswer ask(NodeId node, AgentQuestion question, Duration limit) {
-    return agents
-        .ask(node, question, limit)
-        .toCompletableFuture()
-        .join()
-        .orElse(new AgentAnswer.Unable(SILENT));
+  /** Has a node keep an image; with a failure, the tasks that wait for the image fail. */
+  Reply<AgentAnswer.Pulled> keep(NodeId node, PinnedImage image, String failure) {
+    return nodes.ask(node, new AgentQuestion.KeepImage(image, failure), ANSWER);
   }
 
   /**
@@ -130,24 +116,23 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
   Optional<String> run(
       PinnedImage image, ImageDelivery delivery, long cause, BooleanSupplier wanted) {
     while (wanted.getAsBoolean()) {
-      switch (delivery.next(term.view().current())) {
+      switch (delivery.next(job.view())) {
         case Step.End(String error) -> {
           return Optional.of(error);
         }
-        case Step.Pause _ -> LockSupport.parkNanos(PAUSE.toNanos());
-        case Step.Ask(List<NodeId> nodes) ->
-            together(nodes, node -> ask(node, new AgentQuestion.KeepImage(image, ""), ANSWER))
+        case Step.Pause _ -> job.sleep(PAUSE);
+        case Step.Ask(List<NodeId> asked) ->
+            job.inParallel(asked, node -> keep(node, image, ""))
                 .forEach(
-                    (node, answer) -> {
-                      if (answer instanceof AgentAnswer.Pulled(boolean there)) {
-                        delivery.answered(node, there);
+                    (node, reply) -> {
+                      if (reply.answer() != null) {
+                        delivery.answered(node, reply.answer().there());
                       } else {
-                        delivery.silent(
-                            node, answer instanceof AgentAnswer.Unable(String why) ? why : SILENT);
+                        delivery.silent(node, reply.error(), reply.isWorthRetrying());
                       }
                     });
         case Step.Send(List<Way> ways) ->
-            together(ways, way -> send(image, way, cause, wanted))
+            job.inParallel(ways, way -> send(image, way, cause, wanted))
                 .forEach(
                     (way, outcome) -> {
                       if (outcome.succeeded()) {
@@ -164,44 +149,32 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
     return Optional.empty();
   }
 
-  private static <K, V> Map<K, V> together(List<K> all, Function<K, V> work) {
-    Map<K, CompletableFuture<V>> begun = new HashMap<>();
-    all.forEach(
-        each ->
-            begun.put(
-                each,
-                CompletableFuture.supplyAsync(() -> work.apply(each), Thread::startVirtualThread)));
-    return all.stream()
-        .collect(
-            Collectors.toMap(each -> each, each -> Objects.requireNonNull(begun.get(each)).join()));
-  }
-
   /** If the image is on its way to the node for another need, waits for that instead. */
   private Transfers.Outcome send(PinnedImage image, Way way, long cause, BooleanSupplier wanted) {
     Cargo cargo = new ImageCargo(image);
     TransferProgress.Line start = new TransferProgress.Line(way.from(), way.to(), cargo, 0, 0);
     boolean hasWaited = false;
-    while (!progress.begin(start)) {
+    while (!job.progress().begin(start)) {
       if (!wanted.getAsBoolean()) {
         return new Transfers.Outcome(0, CALLED_OFF, null);
       }
       hasWaited = true;
-      LockSupport.parkNanos(LOOK.toNanos());
+      job.sleep(LOOK);
     }
     try {
       if (hasWaited && has(way.to(), image)) {
         return new Transfers.Outcome(0, "", null);
       }
-      Instant began = term.clock().instant();
+      Instant began = job.term().clock().instant();
       Transfers.Outcome outcome =
-          new Transfers(term.view()::current, agents)
+          new Transfers(job, nodes)
               .run(
                   way.from(),
                   way.to(),
                   cargo,
                   (done, total) -> {
-                    progress.set(
-                        new TransferProgress.Line(way.from(), way.to(), cargo, done, total));
+                    job.progress()
+                        .set(new TransferProgress.Line(way.from(), way.to(), cargo, done, total));
                     return wanted.getAsBoolean();
                   });
       if (outcome.succeeded()) {
@@ -209,7 +182,7 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
       }
       return outcome;
     } finally {
-      progress.end(way.to(), cargo);
+      job.progress().end(way.to(), cargo);
     }
   }
 
@@ -218,12 +191,13 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
     List<String> details =
         List.of(
             "image " + image.name(),
-            "from " + new DisplayNames(term.view().current()).node(way.from()),
+            "from " + new DisplayNames(job.view()).node(way.from()),
             "bytes " + bytes);
     var _ =
-        term.timed()
+        job.term()
+            .timed()
             .request(
-                term.ids().next() + "-" + way.to().value(),
+                job.term().ids().next() + "-" + way.to().value(),
                 new RequestServed(
                     "receive",
                     "image",
@@ -241,6 +215,6 @@ record ImageSending(Term term, AgentQuestions agents, TransferProgress progress)
   }
 
   Meta meta(long cause) {
-    return new Meta(term.clock().instant(), PRINCIPAL, Cause.event(cause));
+    return new Meta(job.term().clock().instant(), PRINCIPAL, Cause.event(cause));
   }
 }

@@ -1,4 +1,4 @@
-package io.skep.leader;
+package io.skep.leader.term;
 
 import io.skep.command.Commands;
 import io.skep.command.SwarmClock;

@@ -1,11 +1,9 @@
-package io.skep.leader;
+package io.skep.leader.nodework;
 
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
-import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.Transferred;
 import io.skep.protocol.AgentQuestion;
-import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.Cargo;
 import io.skep.protocol.Ticket;
 import io.skep.state.SwarmView;
@@ -17,12 +15,9 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Has one node send an image or volumes to another, and watches both. Only for swarms of format 4.
  * Thread-safe.
  */
-public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
+public record Transfers(NodeJob job, NodeQuestions nodes) {
   private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(500);
-
-  /** How many questions in a row a node may leave unanswered. */
-  private static final int SILENT = 3;
 
   /** For how many more answers a broken link waits for the other end to tell the reason. */
   private static final int EXPLAINING = 4;
@@ -73,7 +64,7 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
         node ->
             new Ticket(
                 id,
-                addresses(view.get().node(node).stream()).contains(relay) ? Ticket.OWN : relay,
+                addresses(job.view().node(node).stream()).contains(relay) ? Ticket.OWN : relay,
                 key);
     End sender = new End(from, new AgentQuestion.Transfer(ticket.apply(from), true, cargo));
     End receiver = new End(to, new AgentQuestion.Transfer(ticket.apply(to), false, cargo));
@@ -84,24 +75,31 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
         && both.stream().noneMatch(End::isAtFault)
         && (both.stream().noneMatch(End::hasFailed) || explaining-- > 0)
         && unwanted.isEmpty()) {
-      CompletableFuture.allOf(sender.ask(), receiver.ask()).join();
+      var _ = job.join(CompletableFuture.allOf(sender.ask(), receiver.ask()));
       Transferred further = sender.state.total() > 0 ? sender.state : receiver.state;
-      unwanted = watcher.goesOn(further.done(), further.total()) ? "" : "it was called off";
-      LockSupport.parkNanos(sender.silent + receiver.silent > 0 ? PAUSE.toNanos() : 0);
+      unwanted = watcher.goesOn(further.done(), further.total()) ? "" : NodeQuestions.CALLED_OFF;
+      if (sender.isSilent() || receiver.isSilent()) {
+        job.sleep(NodeQuestions.RETRY_INTERVAL);
+      }
+    }
+    if (unwanted.isEmpty()) {
+      both.stream()
+          .filter(End::isSilent)
+          .forEach(End::giveUp); // That explains the other end's error.
     }
     boolean ended = both.stream().allMatch(end -> end.state.ended());
-    both.stream().filter(end -> !end.state.ended() || end.silent > 0).forEach(End::cancel);
+    both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(End::cancel);
     long sent = sender.state.sent();
     return both.stream()
         .filter(End::hasFailed)
-        .min(Comparator.comparingInt(end -> end.isAtFault() ? 0 : end.silent > 0 ? 1 : 2))
+        .min(Comparator.comparingInt(end -> end.isAtFault() ? 0 : end.isSilent() ? 1 : 2))
         .map(end -> new Outcome(sent, end.words(), end.isAtFault() ? end.node : null))
         .orElse(new Outcome(sent, ended ? "" : unwanted, null));
   }
 
   /** An end that is a manager saves a hop; else any manager that answers will do. */
   private String relay(NodeId from, NodeId to) {
-    SwarmView now = view.get();
+    SwarmView now = job.view();
     List<String> ends = addresses(Stream.of(to, from).flatMap(id -> now.node(id).stream()));
     List<String> all = ends.isEmpty() ? addresses(now.nodes().values().stream()) : ends;
     return all.isEmpty() ? "" : all.get(ThreadLocalRandom.current().nextInt(all.size()));
@@ -129,10 +127,13 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
 
   /** What is known of one of the nodes. It is read only between two questions. */
   private final class End {
+
     private final NodeId node;
     private final AgentQuestion.Transfer order;
     private Transferred state = new Transferred(0, 0, 0, false, "", false);
-    private int silent;
+
+    /** Why its last question got no answer; empty if it got one. */
+    private String silence = "";
 
     End(NodeId node, AgentQuestion.Transfer order) {
       this.node = node;
@@ -142,27 +143,28 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
     CompletableFuture<Void> ask() {
       return state.ended()
           ? CompletableFuture.allOf()
-          : agents.ask(node, order, ANSWER).thenAccept(this::heard).toCompletableFuture();
+          : nodes.send(node, order, ANSWER).thenAccept(this::heard);
     }
 
-    private void heard(Optional<AgentAnswer> answer) {
-      if (answer.orElse(null) instanceof Transferred now) {
-        state = now;
-        silent = 0;
-        return;
+    private void heard(NodeQuestions.Reply<Transferred> reply) {
+      silence = reply.error();
+      if (reply.answer() != null) {
+        state = reply.answer();
+      } else if (!reply.isWorthRetrying()) {
+        giveUp();
       }
-      silent++;
-      if (silent >= SILENT) {
-        String why =
-            answer.orElse(null) instanceof AgentAnswer.Unable(String reason)
-                ? reason
-                : "it does not answer";
-        state = new Transferred(state.done(), state.total(), state.sent(), true, why, true);
-      }
+    }
+
+    void giveUp() {
+      state = new Transferred(state.done(), state.total(), state.sent(), true, silence, true);
+    }
+
+    boolean isSilent() {
+      return !silence.isEmpty();
     }
 
     void cancel() {
-      var _ = agents.ask(node, new AgentQuestion.CancelTransfer(order.ticket().id()), ANSWER);
+      var _ = nodes.send(node, new AgentQuestion.CancelTransfer(order.ticket().id()), ANSWER);
     }
 
     boolean hasFailed() {
@@ -175,7 +177,7 @@ public record Transfers(Supplier<SwarmView> view, AgentQuestions agents) {
 
     String words() {
       String name =
-          view.get()
+          job.view()
               .node(node)
               .map(entry -> entry.value().description())
               .map(description -> description.hostname())

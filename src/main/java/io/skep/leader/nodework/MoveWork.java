@@ -1,4 +1,4 @@
-package io.skep.leader;
+package io.skep.leader.nodework;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.CommandResult;
@@ -8,12 +8,13 @@ import io.skep.entity.move.MovePhase;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.node.NodeCommand;
+import io.skep.leader.nodework.NodeQuestions.Reply;
+import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
-import io.skep.model.inventory.VolumeSurvey;
 import io.skep.orchestrator.move.LivePasses;
 import io.skep.orchestrator.move.MoveStep;
 import io.skep.orchestrator.move.MoveSteps;
@@ -25,12 +26,11 @@ import io.skep.protocol.VolumeCargo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,29 +44,30 @@ final class MoveWork {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Term term;
-  private final ImageSending nodes;
+  private final NodeJob job;
   private final MoveId id;
-  private final BooleanSupplier ended;
 
   /** What is known of the phase with this event; a new leader begins it afresh. */
   private long version;
 
+  private NodeQuestions nodes;
   private final List<Long> passes = new ArrayList<>();
   private @Nullable Instant failingSince;
   private String place = "";
 
-  MoveWork(ImageSending nodes, MoveId id, BooleanSupplier ended) {
-    this.term = nodes.term();
-    this.nodes = nodes;
+  MoveWork(NodeJob job, MoveId id) {
+    this.term = job.term();
+    this.job = job;
+    this.nodes = job.questions();
     this.id = id;
-    this.ended = ended;
   }
 
   /** Returns when the move or the term has ended. */
-  void run(Runnable done) {
+  void run() {
     for (MoveSteps steps = now(); steps != null; steps = now()) {
       if (steps.entry().index() != version) {
         version = steps.entry().index();
+        nodes = job.questions();
         passes.clear();
         recovered();
         place = VolumeCargo.place(steps.name());
@@ -77,7 +78,6 @@ final class MoveWork {
       }
     }
     recovered();
-    done.run();
   }
 
   /** Tries to set an old copy aside between other steps, and returns what follows a success. */
@@ -87,7 +87,7 @@ final class MoveWork {
         .filter(_ -> steps.move().phase() != MovePhase.TIDYING)
         .flatMap(
             step ->
-                ask(step.node(), setAside(steps, step.part()))
+                nodes.ask(step.node(), setAside(steps, step.part()), ANSWER).answer()
                             instanceof AgentAnswer.VolumesChanged done
                         && done.error().isEmpty()
                     ? Optional.of(
@@ -95,7 +95,7 @@ final class MoveWork {
                     : Optional.empty());
   }
 
-  private AgentQuestion setAside(MoveSteps steps, int number) {
+  private AgentQuestion.SetVolumesAside setAside(MoveSteps steps, int number) {
     Part part = steps.move().spec().parts().get(number);
     return new AgentQuestion.SetVolumesAside(
         steps.name(number), version, part.volumes(), part.to().hostname());
@@ -103,11 +103,11 @@ final class MoveWork {
 
   private void recovered() {
     failingSince = null;
-    nodes.progress().trouble(place, "");
+    job.progress().trouble(place, "");
   }
 
   private @Nullable MoveSteps now() {
-    return ended.getAsBoolean() ? null : MoveSteps.of(term.view().current(), id).orElse(null);
+    return job.isEnded() ? null : MoveSteps.of(job.view(), id).orElse(null);
   }
 
   /** Returns the step that follows from the outcome; null if the view is to decide. */
@@ -116,7 +116,7 @@ final class MoveWork {
     List<String> volumes = steps.move().present().volumes();
     return switch (step) {
       case MoveStep.Wait _ -> {
-        LockSupport.parkNanos(PAUSE.toNanos());
+        job.awaitChange(PAUSE);
         yield null;
       }
       case MoveStep.Tell(MoveCommand command) -> sent(term.timed().move(id, command, meta()));
@@ -151,11 +151,8 @@ final class MoveWork {
   /** Returns the volumes that the old node does not show to have files right now. */
   private List<String> unseen(MoveSteps steps) {
     List<String> volumes = steps.move().present().volumes();
-    return steps.unseen(
-        ask(steps.move().spec().from().id(), new AgentQuestion.SurveyVolumes(volumes, false))
-                instanceof AgentAnswer.Surveyed(VolumeSurvey survey)
-            ? survey
-            : null);
+    AgentAnswer.Surveyed source = survey(steps.move().spec().from().id(), volumes).answer();
+    return steps.unseen(source == null ? null : source.survey());
   }
 
   private Meta meta() {
@@ -163,17 +160,18 @@ final class MoveWork {
   }
 
   /** A step whose end was not recorded is done again. */
-  private static @Nullable MoveStep sent(CompletionStage<CommandResult> command) {
-    return command.toCompletableFuture().join() instanceof CommandResult.Done
-        ? null
-        : new MoveStep.Wait("");
+  private @Nullable MoveStep sent(CompletionStage<CommandResult> command) {
+    return job.join(command) instanceof CommandResult.Done ? null : new MoveStep.Wait("");
   }
 
   /** Returns what follows if the new node cannot get the image of one of the tasks. */
   private Optional<MoveStep> withoutImage(MoveSteps steps) {
     MoveSpec.Host to = steps.move().present().to();
     return steps.tasks().stream()
-        .map(task -> nodes.ensure(to.id(), task.serviceId(), task.spec(), () -> isDue(now())))
+        .map(
+            task ->
+                new ImageSending(job, nodes)
+                    .ensure(to.id(), task.serviceId(), task.spec(), () -> isDue(now())))
         .flatMap(Optional::stream)
         .findFirst()
         .map(lack -> failure(steps, to.hostname() + ": " + lack.why(), lack.lasting()));
@@ -184,16 +182,16 @@ final class MoveWork {
     NodeId to = steps.move().present().to().id();
     Cargo cargo = new VolumeCargo(steps.name(), version, steps.move().present().volumes(), last);
     Transfers.Outcome outcome =
-        new Transfers(term.view()::current, nodes.agents())
+        new Transfers(job, nodes)
             .run(
                 from,
                 to,
                 cargo,
                 (done, total) -> {
-                  nodes.progress().set(new TransferProgress.Line(from, to, cargo, done, total));
+                  job.progress().set(new TransferProgress.Line(from, to, cargo, done, total));
                   return isDue(now());
                 });
-    nodes.progress().end(to, cargo);
+    job.progress().end(to, cargo);
     if (!outcome.succeeded()) {
       return failure(steps, outcome.error(), outcome.failedOn() != null);
     }
@@ -212,56 +210,53 @@ final class MoveWork {
   /** Makes sure that the tasks can run on the new node, before they stop on the old one. */
   private @Nullable MoveStep prepare(MoveSteps steps) {
     Part part = steps.move().present();
-    AgentQuestion survey = new AgentQuestion.SurveyVolumes(part.volumes(), false);
-    AgentAnswer source = ask(steps.move().spec().from().id(), survey);
-    AgentAnswer target = ask(part.to().id(), survey);
+    Reply<AgentAnswer.Surveyed> source = survey(steps.move().spec().from().id(), part.volumes());
+    Reply<AgentAnswer.Surveyed> target = survey(part.to().id(), part.volumes());
     MoveSteps after = now();
     if (after == null || !isDue(after)) {
       return null;
     }
-    if (source instanceof AgentAnswer.Surveyed(VolumeSurvey old)
-        && target instanceof AgentAnswer.Surveyed(VolumeSurvey next)) {
-      MoveStep step = after.copied(old, next);
-      passes.clear(); // If it has to wait, much may change meanwhile.
-      return step;
+    if (source.answer() == null) {
+      return failure(steps, steps.move().spec().from().hostname() + ": " + source.error(), false);
     }
-    return source instanceof AgentAnswer.Surveyed
-        ? failure(steps, part.to().hostname() + ": " + words(target), false)
-        : failure(steps, steps.move().spec().from().hostname() + ": " + words(source), false);
+    if (target.answer() == null) {
+      return failure(steps, part.to().hostname() + ": " + target.error(), false);
+    }
+    passes.clear(); // If it has to wait, much may change meanwhile.
+    return after.copied(source.answer().survey(), target.answer().survey());
   }
 
   private MoveStep order(
       MoveSteps steps,
       NodeId node,
-      AgentQuestion order,
+      AgentQuestion.Typed<AgentAnswer.VolumesChanged> order,
       Function<Map<String, String>, MoveEvent.Step> event) {
-    AgentAnswer answer = ask(node, order);
-    if (answer instanceof AgentAnswer.VolumesChanged done && done.error().isEmpty()) {
+    Reply<AgentAnswer.VolumesChanged> reply = nodes.ask(node, order, ANSWER);
+    AgentAnswer.VolumesChanged done = reply.answer();
+    if (done != null && done.error().isEmpty()) {
       return MoveSteps.finish(event.apply(done.setAside()));
     }
-    String why = new DisplayNames(steps.view()).node(node) + ": " + words(answer);
-    return failure(steps, why, answer instanceof AgentAnswer.VolumesChanged);
+    String error = done == null ? reply.error() : done.error();
+    return failure(steps, new DisplayNames(steps.view()).node(node) + ": " + error, done != null);
   }
 
-  private AgentAnswer ask(NodeId node, AgentQuestion question) {
-    return nodes.ask(node, question, ANSWER);
-  }
-
-  private static String words(AgentAnswer answer) {
-    return switch (answer) {
-      case AgentAnswer.Unable(String reason) -> reason;
-      case AgentAnswer.VolumesChanged changed -> changed.error();
-      default -> "it gives no usable answer";
-    };
+  private Reply<AgentAnswer.Surveyed> survey(NodeId node, List<String> volumes) {
+    return nodes.ask(node, new AgentQuestion.SurveyVolumes(volumes, false), ANSWER);
   }
 
   private MoveStep failure(MoveSteps steps, String why, boolean lasting) {
     Instant now = term.clock().instant();
     if (failingSince == null) {
-      failingSince = now;
+      // The time for which a node has been asked in vain counts too.
+      Duration silence =
+          Collections.max(
+              List.of(
+                  nodes.silence(steps.move().spec().from().id()),
+                  nodes.silence(steps.move().present().to().id())));
+      failingSince = now.minus(silence);
       LOG.warn("move {}: {}", id, why);
     }
-    nodes.progress().trouble(place, why);
+    job.progress().trouble(place, why);
     MoveSteps after = now();
     return after == null || !isDue(after)
         ? new MoveStep.Wait("")

@@ -1,13 +1,11 @@
-package io.skep.leader;
+package io.skep.leader.nodework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.Cause;
 import io.skep.model.NodeId;
-import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
-import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
@@ -31,9 +29,8 @@ final class EnsuredImageTest {
       Function<AgentQuestion, CompletionStage<Optional<AgentAnswer>>> node, boolean wanted) {
     MemoryLog log = new MemoryLog();
     log.write("service|web", new ServiceEvent.ServiceCreated(spec), Cause.event(0));
-    Term term =
-        new Term(1, log.view(), null, null, null, null, null, Sealed::base64, Limits.DEFAULT);
-    return new ImageSending(term, (_, question, _) -> node.apply(question), null)
+    NodeJob job = TestJobs.of(log.view(), (_, question, _) -> node.apply(question));
+    return new ImageSending(job, job.questions())
         .ensure(new NodeId("n"), WEB, spec.taskTemplate(), () -> wanted);
   }
 

@@ -1,0 +1,48 @@
+package io.skep.leader;
+
+import io.skep.leader.nodework.Workers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * The workers of one duty.
+ *
+ * @param failed gets the exceptions that end a thread
+ * @param ended completes when the duty ends, which cancels the work that is still delayed
+ */
+public record VirtualThreadWorkers(
+    String name, Consumer<Throwable> failed, CompletableFuture<?> ended) implements Workers {
+  @Override
+  public void start(Duration delay, Runnable work) {
+    Thread.ofVirtual()
+        .name(name)
+        .uncaughtExceptionHandler((_, why) -> failed.accept(why))
+        .start(
+            () -> {
+              await(ended, delay);
+              if (delay.isZero() || !ended.isDone()) {
+                work.run();
+              }
+            });
+  }
+
+  @Override
+  public void await(CompletableFuture<?> future, Duration timeout) {
+    try {
+      var _ = future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller reads the outcome from the future.
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(name + " was interrupted", e);
+    }
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+}

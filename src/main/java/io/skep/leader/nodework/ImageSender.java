@@ -1,0 +1,96 @@
+package io.skep.leader.nodework;
+
+import io.skep.leader.term.Term;
+import io.skep.model.Feature;
+import io.skep.model.Meta;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.image.ImageDeliveries;
+import io.skep.orchestrator.image.ImageNeed;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Meets each {@link ImageNeed} that somebody waits for. */
+public final class ImageSender implements NodeWork<ImageNeed> {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageSender.class);
+  private static final Duration FORECAST_TIMEOUT = Duration.ofSeconds(10);
+
+  @Override
+  public Feature feature() {
+    return Feature.IMAGE_SENDING;
+  }
+
+  @Override
+  public Stream<ImageNeed> all(SwarmView view) {
+    return ImageNeed.all(view);
+  }
+
+  @Override
+  public Stream<ImageNeed> after(SwarmView view, List<LoggedEvent> events) {
+    return events.stream().flatMap(event -> ImageNeed.after(view, event));
+  }
+
+  @Override
+  public void run(ImageNeed need, NodeJob job) {
+    while (lasts(need, job)) {
+      meet(need, job);
+      if (lasts(need, job)) {
+        job.sleep(NodeQuestions.RETRY_INTERVAL);
+      }
+    }
+  }
+
+  private static boolean lasts(ImageNeed need, NodeJob job) {
+    return !job.isEnded() && need.cause(job.view()).isPresent();
+  }
+
+  /** Runs one delivery for a need, and records its end. */
+  static void meet(ImageNeed need, NodeJob job) {
+    SwarmView view = job.view();
+    long began = job.nanoTime();
+    Effort effort =
+        new Effort(job.term().limits(), () -> job.nanoTime() - began < FORECAST_TIMEOUT.toNanos());
+    ImageSending sending = new ImageSending(job, job.questions());
+    need.cause(view)
+        .ifPresent(
+            cause ->
+                sending
+                    .run(
+                        need.image(),
+                        ImageDeliveries.of(need, view, job.term().clock().instant(), effort),
+                        cause,
+                        () -> lasts(need, job))
+                    .ifPresent(error -> conclude(sending, need, error, sending.meta(cause))));
+  }
+
+  /** A need whose end was not recorded lasts, and is met again. */
+  private static void conclude(ImageSending sending, ImageNeed need, String error, Meta meta) {
+    NodeJob job = sending.job();
+    Term term = job.term();
+    switch (need) {
+      case ImageNeed.OfDeployment it ->
+          job.join(term.timed().deployment(it.id(), it.ended(error), meta));
+      case ImageNeed.OfUpdate it ->
+          it.in(job.view())
+              .map(
+                  wait ->
+                      error.isEmpty()
+                          ? wait.over()
+                          : wait.failed(error, meta.time(), term.limits()))
+              .ifPresent(
+                  order -> job.join(term.timed().service(order.id(), order.command(), meta)));
+      case ImageNeed.OfTasks it -> {
+        var _ = sending.keep(it.node(), it.image(), error);
+      }
+      case ImageNeed.OfRelease _ -> {
+        if (!error.isEmpty()) {
+          LOG.debug("no second copy is made: {}", error);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.skep.leader.nodework;
+
+import io.skep.entity.service.Service;
+import io.skep.model.EntityKind;
+import io.skep.model.Feature;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.orchestrator.NextImage;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Has nodes pull the {@link NextImage} of an update before it is their turn. Nothing depends on the
+ * result, as each task still pulls for itself. Thread-safe.
+ */
+public final class PullsAhead implements NodeWork<PullsAhead.Update> {
+  /** How many nodes pull for one service at a time, which spares the registry. */
+  private static final int MAX_AT_ONCE = 16;
+
+  /** After this time the next nodes are asked; a slow pull goes on. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The update of a service to a revision. */
+  public record Update(ServiceId service, long revision) {}
+
+  /** The revision of each update under way whose job has been started. */
+  private final Map<ServiceId, Long> started = new ConcurrentHashMap<>();
+
+  @Override
+  public Feature feature() {
+    return Feature.PULLS_AHEAD;
+  }
+
+  @Override
+  public Stream<Update> all(SwarmView view) {
+    return view.services().keySet().stream().flatMap(id -> newUpdate(view, id));
+  }
+
+  @Override
+  public Stream<Update> after(SwarmView view, List<LoggedEvent> events) {
+    return events.stream()
+        .filter(event -> event.kind() == EntityKind.SERVICE)
+        .flatMap(event -> newUpdate(view, new ServiceId(event.id())));
+  }
+
+  private Stream<Update> newUpdate(SwarmView view, ServiceId id) {
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    if (service == null || service.hasSettled() || service.hasPaused() || !view.allows(feature())) {
+      started.remove(id);
+      return Stream.empty();
+    }
+    return Objects.equals(started.put(id, service.revision()), service.revision())
+        ? Stream.empty()
+        : Stream.of(new Update(id, service.revision()));
+  }
+
+  /**
+   * Ends when all nodes have been asked, or when all that were asked together have failed to pull.
+   */
+  @Override
+  public void run(Update update, NodeJob job) {
+    NodeQuestions nodes = job.questions();
+    Set<NodeId> done = new HashSet<>();
+    while (!job.isEnded()) {
+      SwarmView view = job.view();
+      Service service = view.service(update.service()).map(Versioned::value).orElse(null);
+      NextImage next = NextImage.of(view, update.service()).orElse(null);
+      if (service == null || service.revision() != update.revision() || next == null) {
+        return;
+      }
+      var pull = new AgentQuestion.PullImage(next.image(), ImageSending.registryAuth(job, service));
+      List<NodeId> due =
+          next.nodes().stream()
+              .filter(node -> !done.contains(node))
+              .sorted(Comparator.comparing(node -> nodes.silence(node).isPositive()))
+              .limit(MAX_AT_ONCE)
+              .toList();
+      var replies = job.inParallel(due, node -> nodes.ask(node, pull, ANSWER_TIMEOUT));
+      if (replies.values().stream()
+          .allMatch(it -> new AgentAnswer.Pulled(false).equals(it.answer()))) {
+        return;
+      }
+      replies.forEach(
+          (node, reply) -> {
+            if (!reply.isWorthRetrying()) {
+              done.add(node);
+            }
+          });
+      if (!done.containsAll(due)) {
+        job.sleep(NodeQuestions.RETRY_INTERVAL);
+      }
+    }
+  }
+}

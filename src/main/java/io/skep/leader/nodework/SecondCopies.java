@@ -1,0 +1,60 @@
+package io.skep.leader.nodework;
+
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.model.Feature;
+import io.skep.model.image.PinnedImage;
+import io.skep.orchestrator.image.ImageNeed;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Has two nodes keep the pinned images of each service. It is one job that takes the images one by
+ * one, as nobody waits for them.
+ */
+public final class SecondCopies implements NodeWork<String> {
+  private static final String JOB = "all";
+
+  /** Lets changes gather, and nodes find a new leader. */
+  private static final Duration DELAY = Duration.ofSeconds(10);
+
+  @Override
+  public Feature feature() {
+    return Feature.IMAGE_SENDING;
+  }
+
+  @Override
+  public Stream<String> all(SwarmView view) {
+    return Stream.of(JOB);
+  }
+
+  @Override
+  public Stream<String> after(SwarmView view, List<LoggedEvent> events) {
+    return events.stream().anyMatch(SecondCopies::mayLackCopy) ? all(view) : Stream.empty();
+  }
+
+  private static boolean mayLackCopy(LoggedEvent event) {
+    return switch (event.recorded().event()) {
+      case NodeEvent.NodeStatusChanged _, NodeEvent.NodeRemoved _ -> true;
+      case ServiceEvent.ServiceCreated it -> PinnedImage.of(it.spec().image()).isPresent();
+      default -> false;
+    };
+  }
+
+  @Override
+  public void run(String key, NodeJob job) {
+    job.sleep(DELAY);
+    job.awaitChange(Duration.ZERO); // This run covers the changes so far.
+    SwarmView view = job.view();
+    Set<PinnedImage> seen = new HashSet<>();
+    view.services().keySet().stream()
+        .flatMap(id -> ImageNeed.releases(view, id))
+        .filter(need -> seen.add(need.image()))
+        .forEach(need -> ImageSender.meet(need, job));
+  }
+}

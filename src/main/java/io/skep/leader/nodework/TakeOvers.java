@@ -1,0 +1,101 @@
+package io.skep.leader.nodework;
+
+import io.skep.entity.deployment.ContainerStep;
+import io.skep.leader.term.Term;
+import io.skep.model.Cause;
+import io.skep.model.DeploymentId;
+import io.skep.model.Feature;
+import io.skep.model.Meta;
+import io.skep.model.Principal;
+import io.skep.orchestrator.deploy.Rollout;
+import io.skep.orchestrator.deploy.TakeOverSteps;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Makes the calls of {@link TakeOverSteps}, and records their ends. Each container is a job. */
+public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
+  private static final Principal PRINCIPAL = Principal.system("deployer");
+
+  /** A node that needs longer goes on, and says so when it is asked again. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
+
+  /** A container that a deployment stops or starts. */
+  public record Container(DeploymentId deployment, ContainerStep step) {}
+
+  @Override
+  public Feature feature() {
+    return Feature.TAKE_OVERS;
+  }
+
+  @Override
+  public Stream<Container> all(SwarmView view) {
+    return view.shared().deployments().underWay().keySet().stream()
+        .flatMap(
+            id ->
+                steps(view, id).stream()
+                    .flatMap(steps -> steps.calls().stream())
+                    .map(call -> new Container(id, call.container())));
+  }
+
+  @Override
+  public Stream<Container> after(SwarmView view, List<LoggedEvent> events) {
+    return all(view);
+  }
+
+  private Optional<TakeOverSteps> steps(SwarmView view, DeploymentId id) {
+    return view.shared()
+        .deployments()
+        .get(id)
+        .filter(it -> !it.state().hasEnded() && it.changes().hasContainers())
+        .map(_ -> new TakeOverSteps(Rollout.of(view, id, term.clock().instant(), term.limits())));
+  }
+
+  /** A node is asked until the deployment gives up on it, as the project must not run twice. */
+  @Override
+  public void run(Container container, NodeJob job) {
+    while (!job.isEnded() && call(container.deployment(), container.step(), job)) {
+      job.sleep(NodeQuestions.RETRY_INTERVAL);
+    }
+  }
+
+  /** Makes the call that is due for a container; returns false if there is none. */
+  private boolean call(DeploymentId id, ContainerStep container, NodeJob job) {
+    TakeOverSteps steps = steps(job.view(), id).orElse(null);
+    TakeOverSteps.Call call =
+        steps == null
+            ? null
+            : steps.calls().stream()
+                .filter(each -> each.container().equals(container))
+                .findFirst()
+                .orElse(null);
+    if (steps == null || call == null) {
+      return false;
+    }
+    var order =
+        new AgentQuestion.ChangeContainer(
+            container.id(),
+            steps.version(),
+            call.stop(),
+            call.start(),
+            call.restart(),
+            call.awaitsHealth());
+    AgentAnswer.ContainerChanged answer =
+        job.questions().ask(container.node(), order, ANSWER_TIMEOUT).answer();
+    if (answer != null) {
+      Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(steps.version()));
+      // A call whose end was not recorded is made again.
+      var _ =
+          job.join(
+              term.timed()
+                  .deployment(id, steps.ended(container, answer.error()), meta)
+                  .handle((_, _) -> true));
+    }
+    return true;
+  }
+}
