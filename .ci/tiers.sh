@@ -198,7 +198,7 @@ check_ledger() {
 print_plan() {
   plan=$(print_jobs)
   echo "$plan" | awk 'NF { sum += $1; gsub(",", "\n          ", $4); printf "%6d s  %s\n", $1, $4 }
-    END { printf "%6d s  in all; up to three jobs run at once\n", sum }'
+    END { printf "%6d s  in all; up to four jobs run at once\n", sum }'
 }
 
 run_tier() {

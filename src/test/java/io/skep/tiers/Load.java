@@ -5,7 +5,7 @@ import java.util.Locale;
 /** How much of the machine a job takes. {@code .ci/jobs} runs as many at once as this allows. */
 enum Load {
   /** At most one host. */
-  HOST(3),
+  HOST(4),
   /** Several hosts. */
   SWARM(2),
   /** A test that asserts how long something takes. */

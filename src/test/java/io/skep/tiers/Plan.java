@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 record Plan(List<Unit> units, Map<String, Integer> times) {
 
   /** Short classes share a JVM for at least this time, as its start takes long. */
-  private static final int JOB_SECONDS = 240;
+  private static final int JOB_SECONDS = 120;
 
   /** A class of the integration tier that takes at least this long is not in every run of CI. */
   private static final int MIN_LONG_SECONDS = 40;
@@ -150,7 +150,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   }
 
   /**
-   * Returns the jobs, longest first. A job takes a quarter of the units like it that are left, so
+   * Returns the jobs, longest first. A job takes an eighth of the units like it that are left, so
    * there are few jobs, and those at the end are short.
    */
   List<List<Unit>> jobs(List<Unit> chosen) {
@@ -163,7 +163,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
       jobs.add(new ArrayList<>());
       int left = seconds(alike);
       for (Unit unit : alike) {
-        if (seconds(jobs.getLast()) >= Math.max(JOB_SECONDS, left / 4)) {
+        if (seconds(jobs.getLast()) >= Math.max(JOB_SECONDS, left / 8)) {
           left -= seconds(jobs.getLast());
           jobs.add(new ArrayList<>());
         }
