@@ -69,10 +69,7 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
     }
     Reply<AgentAnswer.Images> images =
         nodes.ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
-    if (images.answer() == null) {
-      return Optional.of(new Lack(images.error(), false));
-    }
-    if (!images.answer().found().isEmpty()) {
+    if (images.answer() != null && !images.answer().found().isEmpty()) {
       return Optional.empty();
     }
     RegistryAuth auth = registryAuth(job, service.value());
@@ -85,6 +82,8 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
       if (pulled.answer().there()) {
         return Optional.empty();
       }
+    } else if (images.answer() == null) {
+      return Optional.of(new Lack(images.error(), false));
     }
     AgentAnswer.RegistrySaid said =
         nodes.ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER).answer();
