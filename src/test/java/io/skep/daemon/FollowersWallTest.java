@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.ca.Credentials;
@@ -8,6 +9,8 @@ import io.skep.daemon.swarm.Visitors;
 import io.skep.daemon.swarm.Wall;
 import io.skep.daemon.swarm.WallTest;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,6 +38,13 @@ final class FollowersWallTest {
       who.remove(STRANGER);
       try (SwarmMember other = first.joinedBy(folder.resolve("other"), "Manager")) {
         other.catchUp();
+        await("the gossip port")
+            .ignoreException(IOException.class)
+            .until(
+                () -> {
+                  new Socket(InetAddress.getLoopbackAddress(), other.state().gossipPort()).close();
+                  return true;
+                });
         assertThat(new Wall(other, who).tried(expected)).isEqualTo(expected);
       }
     }

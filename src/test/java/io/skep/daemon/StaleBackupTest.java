@@ -21,8 +21,8 @@ final class StaleBackupTest {
   void aManagerWithoutALeaderSavesItsDataOnlyIfAskedTo() throws IOException {
     Path nightly = Files.createDirectory(folder.resolve("nightly"));
     String[] good;
-    try (LocalDaemon left = new LocalDaemon(folder.resolve("left"))) {
-      try (LocalDaemon lost = new LocalDaemon(folder.resolve("lost"))) {
+    try (LocalDaemon left = new LocalDaemon(folder.resolve("left"), "skep.leader-wait = 2s")) {
+      try (LocalDaemon lost = new LocalDaemon(folder.resolve("lost"), "skep.leader-wait = 2s")) {
         left.join(lost, lost.init(), "Manager");
         await()
             .ignoreExceptions()
@@ -37,7 +37,7 @@ final class StaleBackupTest {
       assertThat(refused.err()).contains("no backup was made", "--allow-stale");
       assertThat(nightly.toFile().list()).containsExactly(good);
     }
-    try (LocalDaemon left = new LocalDaemon(folder.resolve("left"))) {
+    try (LocalDaemon left = new LocalDaemon(folder.resolve("left"), "skep.leader-wait = 2s")) {
       Ran stale = left.skep("backup", nightly.toString(), "--keep", "1", "--allow-stale", "--json");
       Files.writeString(folder.resolve("key"), stale.orThrow());
       assertThat(stale.err()).contains("may lack acknowledged changes");

@@ -128,6 +128,14 @@ final class ManagersTest {
     managers.with("m1", "m2", "m3");
     managers.writeAll("a", 1, 10);
     managers.awaitSame();
+    await("the copies of both files")
+        .ignoreException(UncheckedIOException.class)
+        .until(
+            () -> {
+              try (var files = Files.walk(dir.resolve("m3"))) {
+                return files.filter(each -> each.toString().endsWith(".kept")).count() == 2;
+              }
+            });
     managers.stop("m3");
     try (var files = Files.walk(dir.resolve("m3"))) {
       for (var file :
