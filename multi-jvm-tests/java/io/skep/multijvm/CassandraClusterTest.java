@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cassandra")
 @Tag("exhaustive")
 @RealTimeouts
+@Tag("alone")
 final class CassandraClusterTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_226L);

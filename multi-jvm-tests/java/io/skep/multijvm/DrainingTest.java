@@ -115,12 +115,15 @@ final class DrainingTest {
             () -> assertThat(containers()).hasSize(count).doesNotContainAnyElementsOf(old));
   }
 
+  /**
+   * In the first case, a new task that served would let the second old one wait for its request.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-      -p 9000:80 --replicas 2 --update-parallelism 0 | service update -d --force web | 2
+      -p 9000:80 --replicas 2 --update-parallelism 0 | service update -d --health-cmd false --health-start-period 1h web | 2
       -p mode=host,published=9000,target=80 | service update -d --force web | 1
       -p 9000:80 --replicas 2 | service scale -d web=0 | 0
       """)

@@ -45,7 +45,7 @@ final class NetworksTest {
 
   @BeforeAll
   static void start() {
-    swarm = Swarm.start("net", HOST_COUNT);
+    swarm = Swarm.start("net", HOST_COUNT, "skep.agent.sweep = 1h");
   }
 
   @AfterAll

@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.Behavior;
 
 /** An agent, and a dispatcher that is controlled by the test. */
 public final class TestDispatcher implements AutoCloseable {
-  /** Settings with short timeouts. */
+  /** Settings with short intervals. No timeout ends a call that a test holds. */
   public static final AgentSettings QUICK =
       new AgentSettings(
           Duration.ofMillis(200),
@@ -39,8 +39,8 @@ public final class TestDispatcher implements AutoCloseable {
           Duration.ofSeconds(5),
           Duration.ofMillis(20),
           Duration.ofMillis(200),
-          Duration.ofSeconds(20),
-          Duration.ofSeconds(20),
+          Duration.ofHours(1),
+          Duration.ofHours(1),
           Duration.ofSeconds(5),
           8,
           64);

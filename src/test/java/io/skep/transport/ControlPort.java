@@ -15,9 +15,10 @@ import org.apache.pekko.http.javadsl.Http;
 
 /** A control port on loopback, with helpers for tests. */
 final class ControlPort implements AutoCloseable {
+  /** No idle timeout ends a connection whose end a test waits for. */
   static final ControlSettings SETTINGS =
       new ControlSettings(
-          Duration.ofSeconds(20), Duration.ofSeconds(5), Duration.ofMinutes(1), 1 << 20, 256);
+          Duration.ofSeconds(20), Duration.ofSeconds(15), Duration.ofHours(1), 1 << 20, 256);
 
   private final ActorSystem system;
   private final ControlServer server;
