@@ -45,7 +45,7 @@ final class JournalMoveTest {
         CassandraSettings.own(CassandraServer.shared(), CassandraSettings.keyspace())
             .root()
             .render(ConfigRenderOptions.concise());
-    cassandra = TestSettings.of(own);
+    cassandra = TestSettings.of(own.substring(1, own.length() - 1)); // without its braces
   }
 
   @Test

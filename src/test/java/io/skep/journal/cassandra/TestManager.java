@@ -76,7 +76,12 @@ final class TestManager implements EventLogContract.Journal {
   TestManager elected(long term) {
     elections.won(term);
     await("the lead in term " + term)
-        .until(() -> journal.led().isDone() && !journal.led().isCompletedExceptionally());
+        .until(
+            () ->
+                journal.leadership().isReady()
+                    && journal.leadership().term() == term
+                    && journal.led().isDone()
+                    && !journal.led().isCompletedExceptionally());
     return this;
   }
 

@@ -92,10 +92,20 @@ record HostMounter(Machine host, Consumer<String> shell) implements Mounter {
       if (remountReadOnly(entry)) {
         done.add(entry.mountId());
       } else if (MountTable.hasOpenForWriting(host, entry)) {
-        run(host, "sh", "-c", "kill -KILL " + entry.pid());
+        run(host, "sh", "-c", "kill -KILL " + String.join(" ", toKill(entry, writable)));
       }
     }
     return writable.isEmpty();
+  }
+
+  /** In a container all processes end, as a server would start its writers again. */
+  private static List<String> toKill(MountTable.Entry writer, List<MountTable.Entry> all) {
+    List<String> sharing =
+        all.stream()
+            .filter(it -> it.mountId().equals(writer.mountId()))
+            .map(MountTable.Entry::pid)
+            .toList();
+    return sharing.contains("1") ? List.of(writer.pid()) : sharing;
   }
 
   private boolean remountReadOnly(MountTable.Entry entry) {
