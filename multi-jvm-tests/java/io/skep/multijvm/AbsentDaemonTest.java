@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.multijvm.traffic.Traffic;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Test;
  */
 @EngineTest
 @Tag("exhaustive")
+@RealTimeouts
+@Tag("alone")
 final class AbsentDaemonTest {
   private static final NetworkChaos CHAOS = new NetworkChaos();
 

@@ -65,7 +65,7 @@ final class ChaosTest {
   }
 
   @Tag("exhaustive")
-  @Divisible(4)
+  @Divisible(2)
   @ParameterizedTest
   @MethodSource("otherFaults")
   void theLawsAlsoHoldUnder(Fault fault) throws IOException {

@@ -4,6 +4,7 @@ import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One of four managers is demoted, and something else happens before that has finished. */
 @EngineTest
 @Tag("exhaustive")
+@RealTimeouts
 final class DemotionTest {
   private static Swarm swarm;
 

@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.testbed.RealTimeouts;
 import io.skep.testbed.Standstill;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("exhaustive")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@RealTimeouts
 final class ExampleSickNodesTest {
   @TempDir Path files;
   private ExampleApplication notes;

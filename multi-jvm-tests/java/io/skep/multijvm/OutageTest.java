@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import io.skep.testbed.Standstill;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What outages do to the containers, connections and data of three managers and a worker. */
 @EngineTest
 @Tag("multihost")
 @Tag("exhaustive")
+@RealTimeouts
 final class OutageTest {
   private static Swarm swarm;
   private static Member worker;
@@ -65,21 +65,23 @@ final class OutageTest {
     assertThat(containers()).isEqualTo(before);
   }
 
+  /** {@code SickNodeCasesTest} has the other lengths. */
   @ParameterizedTest
-  @CsvSource({"worker, cut", "leader, cut", "leader, pause"})
-  void tenSecondsReplaceNoContainer(String who, String how) {
-    replacesNothing(who, how, 10);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"worker", "follower", "leader"})
-  void noShortOutageReplacesAContainer(String who) {
-    for (String how : List.of("cut", "link", "pause")) {
-      IntStream.of(1, 4, 10).forEach(seconds -> replacesNothing(who, how, seconds));
-    }
-  }
-
-  private void replacesNothing(String who, String how, int seconds) {
+  @CsvSource({
+    "worker, cut, 10",
+    "worker, link, 10",
+    "worker, pause, 10",
+    "follower, cut, 10",
+    "follower, link, 10",
+    "follower, pause, 10",
+    "leader, cut, 10",
+    "leader, link, 10",
+    "leader, pause, 10",
+    "worker, link, 4",
+    "leader, cut, 4",
+    "leader, pause, 1"
+  })
+  void noShortOutageReplacesAContainer(String who, String how, int seconds) {
     List<String> before = containers();
     Member member =
         switch (who) {

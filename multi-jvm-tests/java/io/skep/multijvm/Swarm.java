@@ -57,9 +57,13 @@ final class Swarm implements AutoCloseable {
         kind == Member.Kind.CASSANDRA && cluster.isEmpty() ? CassandraHost.shared().plug(lan) : "";
   }
 
-  /** Starts the hosts, m1 to mN and w1 to wN, and the swarm of them. */
-  static Swarm start(Member.Kind kind, int managers, int workers) {
-    return start(new Swarm(kind, lan -> Optional.empty()), managers, workers);
+  /**
+   * Starts the hosts, m1 to mN and w1 to wN, and the swarm of them, with these lines of settings.
+   */
+  static Swarm start(Member.Kind kind, int managers, int workers, String... settings) {
+    Swarm swarm = new Swarm(kind, lan -> Optional.empty());
+    swarm.settings = List.of(settings);
+    return start(swarm, managers, workers);
   }
 
   /**

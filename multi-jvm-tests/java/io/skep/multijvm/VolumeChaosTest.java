@@ -41,7 +41,7 @@ final class VolumeChaosTest {
   private static final String LEFT_OUT = "CASSANDRA_.*|PROMOTION|JOIN_AND_LEAVE|WORKER_CLO.*";
 
   @Test
-  @Divisible(3)
+  @Divisible(2)
   void aVolumeNeverHasTwoNodesOrTwoWriters() throws IOException {
     TestDriver driver = TestDriver.start();
     SplittableRandom random = new SplittableRandom(SEED);

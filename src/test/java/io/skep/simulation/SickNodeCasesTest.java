@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that could start no tasks stayed ready, and swallowed its share of each deployment. */
 final class SickNodeCasesTest {
@@ -46,6 +47,25 @@ final class SickNodeCasesTest {
   private void deploy(ServiceSpec spec) {
     bench.deploy(spec);
     swarm.run(SOON);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noOutageOfUpToTenSecondsReplacesATask(boolean withElection) {
+    SimulatedNode host = join(2).getLast();
+    deploy(web(4).build());
+    List<Task> before = bench.running("web");
+
+    for (int millis = 500; millis <= 10_000; millis += 500) {
+      host.reachable(false);
+      if (withElection) {
+        swarm.killLeader();
+      }
+      swarm.run(Duration.ofMillis(millis));
+      host.reachable(true);
+      swarm.run(SOON);
+      assertThat(bench.running("web")).as("after %d ms", millis).isEqualTo(before);
+    }
   }
 
   private static Specs web(long replicas) {

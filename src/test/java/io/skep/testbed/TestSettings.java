@@ -18,7 +18,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /**
  * The settings of all daemons in tests, under those of the test itself. With them, a daemon can
  * stall for four seconds, as on a busy machine, without an election or a node that counts as
- * silent. Benchmarks, and classes with {@link RealTimeouts}, get the product's defaults.
+ * silent. Classes with {@link RealTimeouts} keep the product's timeouts, and benchmarks all its
+ * defaults.
  */
 public final class TestSettings implements BeforeAllCallback {
   private static final List<String> PATIENT =
@@ -32,8 +33,13 @@ public final class TestSettings implements BeforeAllCallback {
           "skep.cassandra.request-timeout=8s",
           "skep.cassandra.hold-for=12s");
 
-  /** No test needs the warm-up of a follower, and it takes seconds of CPU time. */
-  private static final String NO_WARM_UP = "skep.practice-writes=0";
+  /** What tests would otherwise wait out, or spend seconds of CPU time on. */
+  private static final List<String> QUICK =
+      List.of(
+          "skep.practice-writes=0",
+          "skep.agent.describe=5s",
+          "skep.nodes.hold-first=1s",
+          "skep.nodes.hold-most=4s");
 
   private static volatile List<String> current = List.of();
 
@@ -42,7 +48,7 @@ public final class TestSettings implements BeforeAllCallback {
     boolean isReal =
         AnnotationSupport.isAnnotated(
             context.getRequiredTestClass().getNestHost(), RealTimeouts.class);
-    current = isReal ? List.of() : Stream.concat(PATIENT.stream(), Stream.of(NO_WARM_UP)).toList();
+    current = Stream.concat(isReal ? Stream.empty() : PATIENT.stream(), QUICK.stream()).toList();
   }
 
   /** Returns the settings for a daemon in this JVM, with these lines of the test's own. */
@@ -61,7 +67,7 @@ public final class TestSettings implements BeforeAllCallback {
 
   /** Writes the settings to a file, with the test's own lines from line 2 on, and loads it. */
   static Settings load(Path file, String... lines) throws IOException {
-    String first = String.join(", ", current.isEmpty() ? List.of(NO_WARM_UP) : current);
+    String first = current.isEmpty() ? "skep.practice-writes=0" : String.join(", ", current);
     return Settings.load(Files.writeString(file, first + "\n" + String.join("\n", lines)));
   }
 

@@ -81,7 +81,9 @@ final class DashboardPicturesTest {
         "applying 0003_due_date.sql",
         "ERROR column due_date of relation invoices contains null values");
     Random random = new Random(1);
-    for (int second = 1; second <= 120; second++) {
+    // The charts in the manual need two minutes of samples.
+    int seconds = Boolean.getBoolean("skep.docs.write") ? 120 : 25;
+    for (int second = 1; second <= seconds; second++) {
       Thread.sleep(Duration.ofSeconds(1));
       String request =
           "POST /cart/%d/pay 200 %d ms"
