@@ -1,6 +1,7 @@
 package io.skep.leader.nodework;
 
 import static io.skep.leader.nodework.NodeQuestions.CALLED_OFF;
+import static io.skep.leader.nodework.NodeQuestions.NO_ANSWER;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.request.RequestServed;
@@ -40,7 +41,14 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration PULL = Duration.ofHours(1);
+
+  /**
+   * A pull is asked for again after this time, as a restart of the node's daemon loses the
+   * question.
+   */
+  private static final Duration PULL_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final int MAX_PULL_QUESTIONS = 60;
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
@@ -65,31 +73,41 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
       // A delivery passes over a node that is away.
       return error.isEmpty() && has(node, pinned)
           ? Optional.empty()
-          : Optional.of(new Lack(error.isEmpty() ? "it does not answer" : error, false));
-    }
-    Reply<AgentAnswer.Images> images =
-        nodes.ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
-    if (images.answer() != null && !images.answer().found().isEmpty()) {
-      return Optional.empty();
+          : Optional.of(new Lack(error.isEmpty() ? NO_ANSWER : error, false));
     }
     RegistryAuth auth = registryAuth(job, service.value());
-    if (PullPolicy.of(task).orElse(null) != PullPolicy.NEVER) {
-      Reply<AgentAnswer.Pulled> pulled =
-          nodes.ask(node, new AgentQuestion.PullImage(image, auth), PULL, wanted);
-      if (pulled.answer() == null) {
-        return Optional.of(new Lack(pulled.error(), false));
-      }
-      if (pulled.answer().there()) {
+    boolean mayPull = PullPolicy.of(task).orElse(null) != PullPolicy.NEVER;
+    for (int asked = 1; ; asked++) {
+      Reply<AgentAnswer.Images> images =
+          nodes.ask(node, new AgentQuestion.FindImages(List.of(image)), ANSWER);
+      if (images.answer() != null && !images.answer().found().isEmpty()) {
         return Optional.empty();
       }
-    } else if (images.answer() == null) {
-      return Optional.of(new Lack(images.error(), false));
+      if (!mayPull) {
+        return Optional.of(
+            images.answer() == null
+                ? new Lack(images.error(), false)
+                : cannotPull(node, image, auth));
+      }
+      Reply<AgentAnswer.Pulled> pulled =
+          nodes.ask(node, new AgentQuestion.PullImage(image, auth), PULL_TIMEOUT, wanted);
+      if (pulled.answer() != null) {
+        return pulled.answer().there()
+            ? Optional.empty()
+            : Optional.of(cannotPull(node, image, auth));
+      }
+      boolean isPulling = images.answer() != null && pulled.error().equals(NO_ANSWER);
+      if (!isPulling || asked == MAX_PULL_QUESTIONS) {
+        return Optional.of(new Lack(pulled.error(), false));
+      }
     }
+  }
+
+  private Lack cannotPull(NodeId node, String image, @Nullable RegistryAuth auth) {
     AgentAnswer.RegistrySaid said =
         nodes.ask(node, new AgentQuestion.AskRegistry(image, auth), ANSWER).answer();
     String reason = said == null || said.error().isEmpty() ? "" : ": " + said.error();
-    return Optional.of(
-        new Lack("it cannot pull the image " + image.replaceFirst("@.*", "") + reason, true));
+    return new Lack("it cannot pull the image " + image.replaceFirst("@.*", "") + reason, true);
   }
 
   static @Nullable RegistryAuth registryAuth(NodeJob job, Service service) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * asked again. Thread-safe.
  */
 public final class NodeQuestions {
+  static final String NO_ANSWER = "it does not answer";
   static final String CALLED_OFF = "it was called off";
   static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
@@ -107,7 +108,7 @@ public final class NodeQuestions {
     silentSince.putIfAbsent(id, sentAt);
     String error =
         switch (answer) {
-          case null -> "it does not answer";
+          case null -> NO_ANSWER;
           case AgentAnswer.Unable(String reason) when !reason.isEmpty() -> reason;
           default -> "it gives no usable answer";
         };

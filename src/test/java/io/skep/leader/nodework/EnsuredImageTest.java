@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,20 @@ final class EnsuredImageTest {
                             : NO_IMAGE),
                 true))
         .hasValueSatisfying(lack -> assertThat(lack.lasting()).isTrue());
+  }
+
+  @Test
+  void aPullWhoseAnswerIsLateOrLostIsAskedForAgain() {
+    AtomicInteger pulls = new AtomicInteger();
+
+    assertThat(
+            ensure(
+                question ->
+                    question instanceof AgentQuestion.PullImage
+                        ? says(pulls.incrementAndGet() < 10 ? null : new AgentAnswer.Pulled(true))
+                        : says(NO_IMAGE),
+                true))
+        .isEmpty();
   }
 
   @Test
