@@ -30,13 +30,7 @@ final class SickNodesTest {
 
   @BeforeAll
   static void start() {
-    swarm =
-        Swarm.start(
-            Member.Kind.SKEP,
-            1,
-            1,
-            "skep.agent.engine-grace = 10s",
-            "skep.nodes.restart-grace = 20s");
+    swarm = Swarm.start(Member.Kind.SKEP, 1, 1);
     worker = swarm.member("w1");
     create("old --constraint node.role==worker");
   }
@@ -107,7 +101,7 @@ final class SickNodesTest {
       worker.stop();
       worker.start();
       await("longer than the graces of an engine and of a restart")
-          .during(Duration.ofSeconds(35))
+          .during(Duration.ofSeconds(75))
           .until(() -> task("old").equals(old));
     }
     awaitRecovery();

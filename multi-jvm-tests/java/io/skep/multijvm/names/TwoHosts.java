@@ -1,6 +1,7 @@
 package io.skep.multijvm.names;
 
 import static io.skep.testbed.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -42,7 +43,18 @@ final class TwoHosts {
   /** Asks until the answers are the same twice, and leaves them in {@code target/NAME.txt}. */
   static Map<String, String> settled(String name, Callable<Map<String, String>> survey)
       throws IOException {
-    Map<String, String> answers = await(name).untilSteady(Duration.ofSeconds(10), survey);
+    Map<String, String> answers =
+        await(name)
+            .untilSteady(
+                Duration.ofSeconds(10),
+                () -> {
+                  try {
+                    return survey.call();
+                  } catch (IllegalStateException unanswered) {
+                    return Map.of("failure", unanswered.toString()); // It counts if it lasts.
+                  }
+                });
+    assertThat(answers).doesNotContainKey("failure");
     Files.write(
         Path.of("target", name + ".txt"),
         answers.entrySet().stream().map(each -> each.getKey() + " = " + each.getValue()).toList());

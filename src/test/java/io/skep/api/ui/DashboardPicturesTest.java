@@ -82,9 +82,9 @@ final class DashboardPicturesTest {
         "ERROR column due_date of relation invoices contains null values");
     Random random = new Random(1);
     // The charts in the manual need two minutes of samples.
-    int seconds = Boolean.getBoolean("skep.docs.write") ? 120 : 25;
-    for (int second = 1; second <= seconds; second++) {
-      Thread.sleep(Duration.ofSeconds(1));
+    Duration step = Duration.ofMillis(Boolean.getBoolean("skep.docs.write") ? 1000 : 250);
+    for (int second = 1; second <= 120; second++) {
+      Thread.sleep(step);
       String request =
           "POST /cart/%d/pay 200 %d ms"
               .formatted(random.nextInt(9000, 9999), random.nextInt(20, 90));

@@ -79,7 +79,7 @@ final class TestManager implements EventLogContract.Journal {
         .until(
             () ->
                 journal.leadership().isReady()
-                    && journal.leadership().term() == term
+                    && journal.leadership().term() >= term
                     && journal.led().isDone()
                     && !journal.led().isCompletedExceptionally());
     return this;

@@ -50,18 +50,18 @@ final class DriverOnHostTest {
     host.startEngine();
     assertThat(driver.mountedOn("data")).isEqualTo(plugin ? List.of() : List.of("csi"));
     caller.bringUp(disk, false);
-    assertThat(run("1000", "cat /v/file").out()).isEqualTo("kept\n");
+    assertThat(run("1000", "cat /v/file").orThrow()).isEqualTo("kept\n");
 
     host.stopEngine();
     host.startEngine();
     caller.bringUp(disk, false);
-    assertThat(run("1000", "cat /v/file").out()).isEqualTo("kept\n");
+    assertThat(run("1000", "cat /v/file").orThrow()).isEqualTo("kept\n");
 
     host.powerOff();
     assertThat(driver.mountedOn("data")).isEmpty();
     host.powerOn();
     caller.bringUp(disk, true);
-    assertThat(run("1000", "cat /v/file").out()).isEqualTo("kept\n");
+    assertThat(run("1000", "cat /v/file").orThrow()).isEqualTo("kept\n");
     assertThat(run("1000", "touch /v/file").err()).contains("Read-only");
 
     caller.unpublish(disk);
