@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.RealTimeouts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("multihost")
 @Tag("exhaustive")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@RealTimeouts
 final class FullManagerDiskTest {
   private static final String LARGE = "eHh4".repeat(100_000);
 
