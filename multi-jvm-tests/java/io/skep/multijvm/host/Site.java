@@ -1,6 +1,5 @@
 package io.skep.multijvm.host;
 
-
 import static io.skep.testbed.Wait.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 

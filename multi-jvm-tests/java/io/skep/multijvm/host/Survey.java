@@ -1,6 +1,5 @@
 package io.skep.multijvm.host;
 
-
 import static io.skep.multijvm.host.Site.MANAGER;
 import static io.skep.multijvm.host.Site.VM;
 import static io.skep.testbed.Wait.eventually;

@@ -1,9 +1,9 @@
 package io.skep.migration;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * The order of the steps of {@code skep migrate} on one host. A command may be interrupted
@@ -71,18 +71,17 @@ public final class MigrationSteps {
   }
 
   private static List<Start> from(Start first) {
-    return Stream.of(Start.values())
-        .skip(first.ordinal())
+    return EnumSet.range(first, Start.SETTLE_IN).stream()
         .filter(step -> step != Start.LABEL_NODES)
         .toList();
   }
 
   /** Returns what another host has left to do; nothing if it must go back first. */
   public static List<Join> join(Stage stage) {
-    List<Join> all = List.of(Join.values());
+
     return switch (stage) {
-      case PLANNED -> all;
-      case LEAVING, MOVED -> all.subList(Join.LEAVE_DOCKER.ordinal(), all.size());
+      case PLANNED -> List.of(Join.values());
+      case LEAVING, MOVED -> List.copyOf(EnumSet.range(Join.LEAVE_DOCKER, Join.SETTLE_IN));
       case PAUSING, STOPPING, RETURNING, RETURNED -> List.of();
     };
   }

@@ -87,12 +87,13 @@ final class MoveWork {
         .filter(_ -> steps.move().phase() != MovePhase.TIDYING)
         .flatMap(
             step ->
-                nodes.ask(step.node(), setAside(steps, step.part()), ANSWER).answer()
-                            instanceof AgentAnswer.VolumesChanged done
-                        && done.error().isEmpty()
-                    ? Optional.of(
-                        MoveSteps.finish(new MoveEvent.OldCopyKept(step.part(), done.setAside())))
-                    : Optional.empty());
+                Optional.ofNullable(
+                        nodes.ask(step.node(), setAside(steps, step.part()), ANSWER).answer())
+                    .filter(done -> done.error().isEmpty())
+                    .map(
+                        done ->
+                            MoveSteps.finish(
+                                new MoveEvent.OldCopyKept(step.part(), done.setAside()))));
   }
 
   private AgentQuestion.SetVolumesAside setAside(MoveSteps steps, int number) {
