@@ -45,6 +45,19 @@ final class ShapeTest {
         .isEmpty();
   }
 
+  /** Benchmarks poll at intervals of their own, as they measure when a condition comes true. */
+  @Test
+  void testsWaitOnlyThroughTheTestbed() {
+    assertThat(
+            Stream.of("src/test/java", "multi-jvm-tests")
+                .flatMap(folder -> sources(Path.of(folder))))
+        .filteredOn(
+            file -> !file.toString().matches(".*(/bench/.*|Bench|/Failover|/ShapeTest)\\.java"))
+        .filteredOn(
+            file -> lines(file).stream().anyMatch(line -> line.contains("awaitility.Awaitility")))
+        .containsExactly(Path.of("src/test/java/io/skep/testbed/Wait.java"));
+  }
+
   @Test
   void thereIsSourceToLookAt() {
     assertThat(sources().count()).isGreaterThan(10);
@@ -56,7 +69,11 @@ final class ShapeTest {
   }
 
   private static Stream<Path> sources() {
-    try (Stream<Path> all = Files.walk(SOURCE)) {
+    return sources(SOURCE);
+  }
+
+  private static Stream<Path> sources(Path folder) {
+    try (Stream<Path> all = Files.walk(folder)) {
       return all.filter(file -> file.toString().endsWith(".java")).toList().stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
