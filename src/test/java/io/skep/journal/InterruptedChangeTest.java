@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InterruptedChangeTest {
   private static final String RECEIVING = "RaftServerImpl.appendEntries";
 
-  /** Several election timeouts. */
-  private static final Duration LONG = Duration.ofSeconds(2);
+  /** Time for two elections at their longest timeout. */
+  private static final Duration LONG = TestManagers.ELECTION_TIMEOUT.multipliedBy(4);
 
   @TempDir Path dir;
   private TestManagers managers;
@@ -83,7 +83,7 @@ final class InterruptedChangeTest {
   }
 
   private void awaitStuck() {
-    await().during(LONG).until(() -> !missing.isEmpty());
+    await().during(Duration.ofSeconds(2)).until(() -> !missing.isEmpty());
   }
 
   private void killLeader() {

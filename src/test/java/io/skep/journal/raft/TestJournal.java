@@ -25,7 +25,7 @@ public final class TestJournal implements EventLogContract.Journal {
 
   static RaftJournalConfig.Limits limits(long checkpointBytes, long minFreeBytes) {
     return new RaftJournalConfig.Limits(
-        java.time.Duration.ofMillis(300), 1 << 20, 64L << 20, checkpointBytes, minFreeBytes);
+        TestManagers.ELECTION_TIMEOUT, 1 << 20, 64L << 20, checkpointBytes, minFreeBytes);
   }
 
   public static TestJournal open(RaftJournalConfig config) throws IOException {

@@ -25,6 +25,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Managers in one process, each with its own directory and loopback port. */
 public final class TestManagers implements AutoCloseable {
+  /** A leader steps down after twice this time, so it outlasts a stall of the JVM for 4 seconds. */
+  public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
   private static final PayloadKey KEY = PayloadKey.of(new byte[PayloadKey.BYTES]);
 
   private final Path dir;
@@ -46,12 +49,7 @@ public final class TestManagers implements AutoCloseable {
    * @param places directories of managers that are not below {@code dir}
    */
   TestManagers(Path dir, long checkpointBytes, long minFreeBytes, Map<String, Path> places) {
-    this(
-        dir,
-        checkpointBytes,
-        minFreeBytes,
-        places,
-        Duration.ofMillis(Integer.getInteger("skep.test.election", 300)));
+    this(dir, checkpointBytes, minFreeBytes, places, ELECTION_TIMEOUT);
   }
 
   private TestManagers(
