@@ -101,7 +101,10 @@ final class StockCliTest {
         "echo hello | docker run --rm -i alpine cat",
         "head -c 5000000 /dev/zero | docker run --rm -i alpine sh -c 'cat | md5sum'",
         "docker run --rm alpine head -c 9000000 /dev/zero | md5sum",
-        "script -qec \"docker run --rm -it alpine sh -c 'tty; echo hi'\" /dev/null < /dev/null",
+        """
+        mkfifo $W.in # At the end of its input, script types a character that may be echoed.
+        script -qec "docker run --rm -it alpine sh -c 'tty; echo hi'" /dev/null <> $W.in
+        """,
         """
         docker run -d --name $W alpine sleep 100 | wc -c; echo abc | docker exec -i $W cat
         head -c 5000000 /dev/zero | docker exec -i $W wc -c
