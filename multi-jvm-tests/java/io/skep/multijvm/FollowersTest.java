@@ -368,7 +368,7 @@ final class FollowersTest {
       assertThat(DAEMONS.get(restarted).stop()).isZero();
       int other = (restarted + 1) % PORTS.size();
       await()
-          .during(Duration.ofSeconds(6)) // twice as long as a dead host needs to be found out
+          .during(Duration.ofSeconds(15)) // twice as long as TestSettings let a node be silent
           .ignoreExceptions()
           .until(
               () -> docker(other).ok("node", "ls", "--format", "{{.Status}}"),
