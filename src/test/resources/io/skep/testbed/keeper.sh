@@ -13,12 +13,8 @@ fi
 boot() {
   rm -f "$folder/settled" "$folder/init.pid"
   unshare --net --mount --pid --uts --ipc --fork --kill-child --mount-proc bash "$folder/init.sh" "$folder" "$name" "$network" &
-  init=
-  for _ in $(seq 500); do
-    read -r init _ <"/proc/$!/task/$!/children" && [ -e "$folder/settled" ] && break
-    kill -0 $! 2>/dev/null || break
-    sleep 0.01
-  done
+  while [ ! -e "$folder/settled" ] && kill -0 $! 2>/dev/null; do sleep 0.02; done
+  read -r init _ <"/proc/$!/task/$!/children"
   echo "$init" >"$folder/init.pid.new" && mv "$folder/init.pid.new" "$folder/init.pid"
 }
 name=$2
