@@ -48,6 +48,9 @@ final class DriverSettings {
             .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, Duration.ofSeconds(5))
             .withClass(DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS, SpareRequests.class)
             .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, ReadsElsewhere.class)
+            // By default, closing a session takes two seconds, in which its threads do nothing.
+            .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+            .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
             // The driver rounds the delay of a spare request up to this.
             .withDuration(DefaultDriverOption.NETTY_TIMER_TICK_DURATION, Duration.ofMillis(25))
             // Preparing would wait for a frozen node. A node asks for a statement that it lacks.
