@@ -90,6 +90,7 @@ final class AuditTrailTest {
   @BeforeEach
   void connect() throws IOException {
     session = CassandraSessions.open(cassandra).toCompletableFuture().join();
+    session.setSchemaMetadataEnabled(false); // Reloading it takes a second for each statement.
     // As a release has left it.
     TrailSchema.statements(new TrailConfig(cassandra, Optional.empty(), true)).stream()
         .filter(statement -> !statement.contains(".audit_log"))

@@ -215,6 +215,7 @@ public final class CassandraCluster implements AutoCloseable {
                     .withStringList(
                         DefaultDriverOption.CONTACT_POINTS, List.of(first.contactPoint()))
                     .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
+                    .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
                     .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
                     .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
                     .build());
