@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
 import io.skep.testbed.Wait;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -52,13 +53,17 @@ final class CassandraOutageTest {
 
       server.resume();
       awaitAvailable(manager);
-      // The outcome of the doubtful write is settled before any new write. Here it had succeeded.
-      assertThat(manager.payloadsOf("a")).containsExactly("acknowledged", "in doubt");
-      assertThat(manager.payloadsOf("b")).isEmpty();
-      manager.write("a", 3, "after");
-      assertThat(manager.texts())
-          .containsExactly(
-              "1 TermOpened[term=1, node=m1]", "2 acknowledged", "3 in doubt", "4 after");
+      // The doubtful write is settled before any new one. It is stored, unless a periodic check met
+      // the silence first and it was never sent.
+      manager.write("c", 1, "after");
+      assertThat(manager.texts().subList(1, manager.texts().size()))
+          .isIn(
+              List.of("2 acknowledged", "3 in doubt", "4 after"),
+              List.of("2 acknowledged", "3 after"));
+      try (var other = new TestManager(server, keyspace, "m2")) {
+        other.awaitIndex(manager.log().lastIndex());
+        assertThat(other.texts()).isEqualTo(manager.texts());
+      }
     }
   }
 
