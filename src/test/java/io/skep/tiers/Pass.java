@@ -14,6 +14,7 @@ enum Pass {
   static final Set<String> ALWAYS_ON_MODERN_ENGINE =
       Set.of("e2e.DevicesTest", "e2e.DockerJavaTest");
 
+  /** Classes, or single methods where the others would find nothing more on another engine. */
   static final Set<String> ON_MODERN_ENGINE =
       Set.of(
           "agent.docker.ContainerOptionsTest",
@@ -27,8 +28,10 @@ enum Pass {
           "e2e.SecretsTest",
           "e2e.StackTest",
           "e2e.VolumeGateTest",
-          "multijvm.DataMoveTest",
-          "multijvm.SecretDriversTest",
+          "multijvm.DataMoveTest#aScriptGetsNoEmptyVolumeInPlaceOfOneThatIsElsewhere",
+          "multijvm.DataMoveTest#theTaskRunsOnIfTheNewHostLosesItsPower",
+          "multijvm.SecretDriversTest#thePluginIsAskedAsSwarmAsksItAndItsSecretsAreImported",
+          "multijvm.SecretDriversTest#stacksDeclareDriversAndComeBackAfterAReboot",
           "multijvm.VolumeMigrationTest",
           "testbed.csi.DriverUnderSwarmTest");
 
@@ -40,9 +43,16 @@ enum Pass {
     return switch (this) {
       case FIRST -> true;
       case MODERN_ENGINE ->
-          ON_MODERN_ENGINE.contains(name) || ALWAYS_ON_MODERN_ENGINE.contains(name);
+          ON_MODERN_ENGINE.contains(name)
+              || ALWAYS_ON_MODERN_ENGINE.contains(name)
+              || namesMethod(test);
       case ALL_SEEDS -> WITH_ALL_SEEDS.contains(name);
     };
+  }
+
+  boolean namesMethod(Case test) {
+    return this == MODERN_ENGINE
+        && ON_MODERN_ENGINE.contains(test.className() + "#" + test.method());
   }
 
   Tier tier(Case test) {

@@ -82,7 +82,8 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
     }
     List<Case> rest = ofClass.stream().filter(test -> test.slices() == 0).toList();
     if (!rest.isEmpty()) {
-      units.add(new Unit.Methods(pass, rest, !units.isEmpty(), Share.WHOLE));
+      boolean isSplit = !units.isEmpty() || pass.namesMethod(rest.getFirst());
+      units.add(new Unit.Methods(pass, rest, isSplit, Share.WHOLE));
     }
     return units;
   }

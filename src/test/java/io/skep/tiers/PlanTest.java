@@ -153,7 +153,10 @@ final class PlanTest {
 
   @Test
   void theClassesOfTheFurtherPassesExist() {
-    assertThat(cases.stream().map(Case::className).distinct())
+    assertThat(
+            cases.stream()
+                .flatMap(
+                    test -> Stream.of(test.className(), test.className() + "#" + test.method())))
         .containsAll(Pass.ALWAYS_ON_MODERN_ENGINE)
         .containsAll(Pass.ON_MODERN_ENGINE)
         .containsAll(Pass.WITH_ALL_SEEDS);

@@ -69,7 +69,7 @@ sealed interface Unit {
   /**
    * Test methods of one class.
    *
-   * @param isSplit whether another unit has tests of the same class and tier
+   * @param isSplit whether the class has other tests of the same tier
    */
   record Methods(Pass pass, List<Case> cases, boolean isSplit, Share slice) implements Unit {
     String className() {
