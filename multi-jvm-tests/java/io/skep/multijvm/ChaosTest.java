@@ -56,11 +56,13 @@ final class ChaosTest {
     check(fault);
   }
 
-  /** The faults of a database are played by {@link CassandraFailoverTest}. */
+  /**
+   * {@link CassandraFailoverTest} has the database's faults, and {@link SickNodesTest} the copy.
+   */
   static List<Fault> otherFaults() {
     return Share.slice(
         Stream.of(Fault.values())
-            .filter(fault -> !fault.name().matches("CASSANDRA_.*|" + CHOICE))
+            .filter(fault -> !fault.name().matches("CASSANDRA_.*|WORKER_CLONED|" + CHOICE))
             .toList());
   }
 

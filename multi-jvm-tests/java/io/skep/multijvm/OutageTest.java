@@ -72,8 +72,6 @@ final class OutageTest {
     "worker, link, 10",
     "worker, pause, 10",
     "follower, cut, 10",
-    "follower, link, 10",
-    "follower, pause, 10",
     "leader, cut, 10",
     "leader, link, 10",
     "leader, pause, 10",

@@ -8,8 +8,6 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.RealTimeouts;
 import io.skep.testbed.csi.Rpc;
 import io.skep.testbed.csi.TestDriver;
-import io.skep.tiers.Divisible;
-import io.skep.tiers.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,11 +34,27 @@ final class VolumeChaosTest {
   private static final long SEED = Long.getLong("skep.seed", 20_261_229L);
   private static final List<String> VOLUMES = List.of("left", "right");
 
-  /** The hosts of these would lack the driver, or have no volume's part in them. */
-  private static final String LEFT_OUT = "CASSANDRA_.*|PROMOTION|JOIN_AND_LEAVE|WORKER_CLO.*";
+  /**
+   * One fault for each way in which a host, its engine or the leader is lost. The others leave a
+   * volume in the same situations, which {@code VolumeLawsTest} varies in the simulation.
+   */
+  private static final List<Fault> FAULTS =
+      List.of(
+          Fault.LEADER_DIES,
+          Fault.WORKER_DIES,
+          Fault.WORKER_HOST_DIES,
+          Fault.ENGINE_DIES,
+          Fault.LEADER_PAUSES_LONG,
+          Fault.WORKER_PAUSES,
+          Fault.WORKER_CUT_OFF,
+          Fault.LEADER_ALONE,
+          Fault.MAJORITY_SPLIT,
+          Fault.LOSS,
+          Fault.WORKER_DISK_FULL,
+          Fault.ENGINE_HANGS,
+          Fault.ALL_RESTART);
 
   @Test
-  @Divisible(2)
   void aVolumeNeverHasTwoNodesOrTwoWriters() throws IOException {
     TestDriver driver = TestDriver.start();
     SplittableRandom random = new SplittableRandom(SEED);
@@ -57,9 +70,7 @@ final class VolumeChaosTest {
       }
       Round round = new Round(swarm.swarm(), random, new History());
       Map<String, String> avoided = new HashMap<>();
-      List<Fault> faults =
-          Stream.of(Fault.values()).filter(fault -> !fault.name().matches(LEFT_OUT)).toList();
-      for (Fault fault : Share.slice(faults)) {
+      for (Fault fault : FAULTS) {
         if (!fault.isPossible(swarm.swarm())) {
           continue;
         }
