@@ -125,10 +125,14 @@ final class FirewallsTest {
       throws IOException {
     worker.restartWith(firewall, engine);
     await().until(() -> !container("near").isEmpty() && !container("alone").isEmpty());
-    await()
-        .untilAsserted(() -> assertThat(faults()).anyMatch(fault -> says(fault, "UDP port 4790")));
-
-    List<JsonNode> ports = faults().stream().filter(fault -> says(fault, "UDP port")).toList();
+    List<JsonNode> ports =
+        await()
+            .until(
+                FirewallsTest::faults,
+                all -> all.stream().anyMatch(it -> says(it, "UDP port 4790")))
+            .stream()
+            .filter(fault -> says(fault, "UDP port"))
+            .toList();
     assertThat(ports).hasSize(2).allMatch(fault -> remedy(fault).startsWith(ON_WORKER + program));
     ports.forEach(FirewallsTest::follow);
 
@@ -149,12 +153,14 @@ final class FirewallsTest {
         == 0) {
       failing.add(Traffic.FIRST_PACKETS);
     }
-    await().untilAsserted(() -> assertThat(named(faults())).hasSameElementsAs(failing));
+    List<JsonNode> found =
+        await("findings about " + failing)
+            .until(FirewallsTest::faults, all -> Set.copyOf(named(all)).equals(failing));
     // Whether a container is quicker than its rules is a matter of chance.
     failing.remove(Traffic.FIRST_PACKETS);
     await().untilAsserted(() -> assertThat(failing()).isEqualTo(failing));
 
-    faults().forEach(FirewallsTest::follow);
+    found.forEach(FirewallsTest::follow);
     assertThat(swarm.daemon(0).skep("net", "check").out())
         .isEqualTo("All is well between 2 nodes.\n");
     await().untilAsserted(() -> assertThat(failing()).isEmpty());

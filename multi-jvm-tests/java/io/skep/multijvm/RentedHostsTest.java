@@ -194,31 +194,9 @@ final class RentedHostsTest {
                     .doesNotContain("probe", "198.51.100.253"));
   }
 
+  /** Each report takes a round of the leader's probes, which also ends the one before. */
   @Test
-  void aPathThatLosesLargePacketsIsReportedAndTheAdviceHelps() {
-    deploy("");
-    losePacketsAbove(1400);
-
-    await()
-        .untilAsserted(
-            () ->
-                assertThat(conditions().lines())
-                    .hasSize(2)
-                    .allMatch(line -> line.contains("mtu=1400")));
-    assertThat(check().lines().skip(1)).hasSize(2).allMatch(line -> line.endsWith("mtu=1400"));
-
-    clear();
-    deploy(MTU + 1400);
-    losePacketsAbove(1400);
-
-    assertThat(mtus()).isEqualTo("1270 1350");
-    assertThat(sizes("large")).containsOnly("200000");
-    assertThat(check()).isEqualTo(WELL);
-    await().untilAsserted(() -> assertThat(conditions()).isBlank());
-  }
-
-  @Test
-  void aFirewallThatClosesTheOverlayLaterIsReportedUnasked() {
+  void aClosedOverlayAndAPathThatLosesLargePacketsAreReportedUnasked() {
     deploy("");
     swarm
         .run(
@@ -228,15 +206,31 @@ final class RentedHostsTest {
               iifname eth0 udp dport 4789 drop; }; }'
             """)
         .orThrow();
-
     await()
         .untilAsserted(
             () ->
                 assertThat(conditions())
                     .containsSubsequence(
                         "from rent1 on UDP port 4789", "from rent0 on UDP port 4789"));
-
     swarm.run(1, "nft delete table inet broken").orThrow();
+
+    losePacketsAbove(1400);
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(conditions().lines())
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("mtu=1400") && !line.contains("UDP port")));
+    assertThat(check().lines().skip(1)).hasSize(2).allMatch(line -> line.endsWith("mtu=1400"));
+
+    clear();
+    deploy(MTU + 1400);
+    losePacketsAbove(1400);
+
+    assertThat(mtus()).isEqualTo("1270 1350");
+    assertThat(sizes("large")).containsOnly("200000");
+    assertThat(check()).isEqualTo(WELL);
     await().untilAsserted(() -> assertThat(conditions()).isBlank());
   }
 

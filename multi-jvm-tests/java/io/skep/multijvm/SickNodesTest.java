@@ -205,7 +205,7 @@ final class SickNodesTest {
 
   private static void create(String words) {
     docker(
-        "service create -d --no-resolve-image --stop-grace-period 1s --name "
+        "service create -d --no-resolve-image --stop-signal KILL --name "
             + words
             + " busybox sleep 1d");
   }

@@ -17,8 +17,8 @@ record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
         Boolean.getBoolean("volumes.cassandra") ? Member.Kind.CASSANDRA : Member.Kind.SKEP;
     VolumeSwarm started = new VolumeSwarm(driver, Swarm.start(kind, managers, workers));
     try {
+      started.swarm.each(member -> driver.install(member.host(), "store"));
       for (Member member : started.swarm.members()) {
-        driver.install(member.host(), "store");
         started.awaitOutput("node inspect " + member.name(), TestDriver.nodeId(member.name()));
       }
       return started;
