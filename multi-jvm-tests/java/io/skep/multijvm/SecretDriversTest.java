@@ -219,7 +219,7 @@ final class SecretDriversTest {
               "--no-resolve-image",
               "--name=slow",
               "--secret=plain",
-              "--restart-delay=60s",
+              "--restart-delay=20s",
               "busybox",
               "sh",
               "-c",
