@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InterruptedChangeTest {
   private static final String RECEIVING = "RaftServerImpl.appendEntries";
 
-  /** Time for two elections at their longest timeout. */
-  private static final Duration LONG = TestManagers.ELECTION_TIMEOUT.multipliedBy(4);
+  /** Time for an election, whose timeout is at most twice the least one. */
+  private static final Duration LONG = TestManagers.ELECTION_TIMEOUT.multipliedBy(3);
 
   @TempDir Path dir;
   private TestManagers managers;
