@@ -75,6 +75,7 @@ final class DeposedLeaderTest {
     assertThat(await(managers.get("m2").lengthIfLeading())).isEmpty();
     managers.cutOff("m1");
     assertThat(await(deposed.lengthIfLeading())).isEmpty();
+    await().until(() -> !managers.leaderName().equals("m1"));
     managers.writeAll("a", 6, 7);
     managers.heal();
     managers.awaitSame();
