@@ -2,6 +2,7 @@
    that the file named by SKEP_CLOCK holds as a native long. Time namespaces cannot do it. */
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -50,4 +51,13 @@ time_t time(time_t *out) {
     *out = precise.tv_sec;
   }
   return precise.tv_sec;
+}
+
+/* The kernel needs a deadline in its own time: one that has passed there would make a thread spin.
+   Only a deadline by the clock of the day is later than 2001. */
+int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *mutex, const struct timespec *at) {
+  struct timespec real = *at;
+  int is_of_day = at->tv_sec > 1000000000;
+  real.tv_sec -= is_of_day && shift ? *shift : 0;
+  return pthread_cond_clockwait(cond, mutex, is_of_day ? CLOCK_REALTIME : CLOCK_MONOTONIC, &real);
 }
