@@ -1,10 +1,8 @@
 package io.skep.tiers;
 
-import static java.util.stream.Collectors.toMap;
 
 import io.skep.testbed.Ran;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -53,9 +51,7 @@ record Ledger(Map<String, String> passed, List<String> history, Set<String> curr
 
   static Ledger read(Path checkout) throws IOException {
     Map<String, String> passed =
-        Files.readAllLines(checkout.resolve(".ci/ledger")).stream()
-            .map(line -> line.split(" "))
-            .collect(toMap(words -> words[1], words -> words[0]));
+        UnitTable.read(checkout.resolve(".ci/ledger"), "[0-9a-f]{7,40}", "COMMIT");
     return new Ledger(
         passed,
         git(checkout, Stream.of("rev-list", "HEAD")).orThrow().lines().toList(),

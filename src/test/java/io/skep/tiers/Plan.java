@@ -7,7 +7,6 @@ import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toMap;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,9 +54,8 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   }
 
   static Map<String, Integer> readTimes() throws IOException {
-    return Files.readAllLines(Path.of(".ci/times")).stream()
-        .map(line -> line.split(" "))
-        .collect(toMap(words -> words[2], words -> Integer.parseInt(words[0])));
+    return UnitTable.read(Path.of(".ci/times"), "\\d{1,6} \\S+", "SECONDS CPU").entrySet().stream()
+        .collect(toMap(Map.Entry::getKey, entry -> Integer.parseInt(entry.getValue())));
   }
 
   static Plan of(List<Case> cases, List<String> steps, Map<String, Integer> times) {

@@ -1,12 +1,14 @@
 package io.skep.tiers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +123,17 @@ final class ScriptsTest {
     assertThat(ledger.age(units.get(3))).endsWith(", 3 commits ago");
     Files.writeString(home.resolve("pom.xml"), "not committed");
     assertThat(Ledger.read(home).due(units)).hasSameSizeAs(units);
+  }
+
+  @Test
+  void aLedgerIsReadAsEditorsSaveItButNotWithAConflict() throws IOException {
+    Path file = home.resolve(".ci/ledger");
+    Files.writeString(file, "\uFEFF1234567 a\r\n\r\n89abcde\tb \r\n7654321 a");
+    assertThat(UnitTable.read(file, "\\w+", "")).isEqualTo(Map.of("a", "1234567", "b", "89abcde"));
+
+    Files.writeString(file, "<<<<<<< HEAD\n");
+    assertThatThrownBy(() -> Ledger.read(home))
+        .hasMessageEndingWith("ledger: '<<<<<<< HEAD' (expected: COMMIT JOB)");
   }
 
   @ParameterizedTest
