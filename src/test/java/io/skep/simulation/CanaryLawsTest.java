@@ -31,8 +31,9 @@ final class CanaryLawsTest {
                   "a canary takes the place of an old task",
                   "orchestrator/CanaryPlan",
                   "fill(progress, kept, taken);",
-                  "fill(progress, kept, taken); kept.stream().filter(s -> taken.contains(s.slot().number()))"
-                      + ".forEach(s -> service.draft().desire(s.newest(), TaskState.SHUTDOWN, 1));"),
+                  "fill(progress, kept, taken); kept.stream().filter(s ->"
+                      + " taken.contains(s.slot().number())).forEach(s ->"
+                      + " service.draft().desire(s.newest(), TaskState.SHUTDOWN, 1));"),
           CanaryLaws.LAST_GOOD,
               Mutation.of(
                   "a second update makes the canaries' spec the previous one",
@@ -86,14 +87,8 @@ final class CanaryLawsTest {
 
   @Test
   @Tag("exhaustive")
-  void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
-    for (var defect : DEFECTS.entrySet()) {
-      Object caught =
-          MutatedProduct.of(defect.getValue())
-              .loadClass(CanaryStory.class.getName())
-              .getMethod("breaks", String.class, long.class)
-              .invoke(null, defect.getKey(), 400L);
-      assertThat(caught).as(defect.getValue().name()).isEqualTo(true);
-    }
+  void everyPlantedDefectIsCaughtByItsLaw() {
+    assertThat(DEFECTS.entrySet())
+        .allMatch(it -> new Defect(it.getKey(), it.getValue()).isCaught(CanaryStory.class, 400));
   }
 }

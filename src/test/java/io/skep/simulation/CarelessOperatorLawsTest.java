@@ -17,8 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** No ordinary command or fault costs a slot its rows unnoticed; and these laws notice defects. */
 @Tag("integration")
 final class CarelessOperatorLawsTest {
-  private record Defect(String law, Mutation mutation) {}
-
   private static final List<Defect> DEFECTS =
       List.of(
           new Defect(
@@ -115,15 +113,7 @@ final class CarelessOperatorLawsTest {
   @Test
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
-    for (Defect defect : DEFECTS) {
-      assertThat(
-              MutatedProduct.of(defect.mutation())
-                  .loadClass(CarelessStory.class.getName())
-                  .getMethod("breaks", String.class, long.class)
-                  .invoke(null, defect.law(), 200L))
-          .as(defect.mutation().name())
-          .isEqualTo(true);
-    }
+  void everyPlantedDefectIsCaughtByItsLaw() {
+    assertThat(DEFECTS).allMatch(defect -> defect.isCaught(CarelessStory.class, 200));
   }
 }

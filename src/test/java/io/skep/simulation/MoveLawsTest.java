@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Timeout;
 final class MoveLawsTest {
   private static final int MANY = Integer.getInteger("skep.simulation.seeds", 1_000);
 
-  private record Defect(String law, Mutation mutation) {}
-
   private static final List<Defect> DEFECTS =
       List.of(
           new Defect(
@@ -97,18 +95,7 @@ final class MoveLawsTest {
   @Test
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
-    List<String> missed = new ArrayList<>();
-    for (Defect defect : DEFECTS) {
-      Object caught =
-          MutatedProduct.of(defect.mutation())
-              .loadClass(MoveStory.class.getName())
-              .getMethod("breaks", String.class, long.class)
-              .invoke(null, defect.law(), 200L);
-      if (!caught.equals(true)) {
-        missed.add(defect.mutation().name());
-      }
-    }
-    assertThat(missed).isEmpty();
+  void everyPlantedDefectIsCaughtByItsLaw() {
+    assertThat(DEFECTS).allMatch(defect -> defect.isCaught(MoveStory.class, 200));
   }
 }

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Timeout;
 final class VolumeLawsTest {
   private static final int MANY = Integer.getInteger("skep.simulation.seeds", 1_000);
 
-  private record Defect(String law, Mutation mutation) {}
-
   private static final List<Defect> DEFECTS =
       List.of(
           new Defect(
@@ -100,18 +98,7 @@ final class VolumeLawsTest {
   @Test
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
-    List<String> missed = new ArrayList<>();
-    for (Defect defect : DEFECTS) {
-      Object caught =
-          MutatedProduct.of(defect.mutation())
-              .loadClass(VolumeStory.class.getName())
-              .getMethod("breaks", String.class, long.class)
-              .invoke(null, defect.law(), 400L);
-      if (!caught.equals(true)) {
-        missed.add(defect.mutation().name());
-      }
-    }
-    assertThat(missed).isEmpty();
+  void everyPlantedDefectIsCaughtByItsLaw() {
+    assertThat(DEFECTS).allMatch(defect -> defect.isCaught(VolumeStory.class, 400));
   }
 }
