@@ -18,7 +18,6 @@ import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
-import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testdata.Specs;
@@ -155,20 +154,7 @@ final class ArchivedSwarms implements AutoCloseable {
 
   /** Restores a swarm into a data directory. */
   Ran restore(String name, String... arguments) {
-    Stream<String> usual =
-        Stream.of(
-            "restore",
-            "--key-file",
-            "" + key,
-            "--to",
-            "" + folder.resolve(name),
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next());
-    return LocalDaemon.run(
-        DaemonMain.commandLine(),
-        Stream.concat(usual, Stream.of(arguments)).toArray(String[]::new));
+    return LocalDaemon.restore(key, folder.resolve(name), arguments);
   }
 
   @Override

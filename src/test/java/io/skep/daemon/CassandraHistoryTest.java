@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.cli.Main;
 import io.skep.journal.cassandra.TestKeyspace;
-import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,19 +37,7 @@ final class CassandraHistoryTest {
       daemon.skep("export", "--out", folder + "/export").orThrow();
       LocalDaemon.run(Main.commandLine(), "verify", folder + "/export").orThrow();
     }
-    LocalDaemon.run(
-            DaemonMain.commandLine(),
-            "restore",
-            folder + "/file",
-            "--key-file",
-            folder + "/key",
-            "--to",
-            folder + "/new",
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next())
-        .orThrow();
+    LocalDaemon.restore(folder.resolve("key"), folder.resolve("new"), folder + "/file").orThrow();
     try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
       assertThat(restored.get("/services/web").at("/Spec/Name").asText()).isEqualTo("web");
       restored.awaitRunning(1);

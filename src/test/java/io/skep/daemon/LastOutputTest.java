@@ -11,7 +11,6 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.audit.output.OutputFiles;
 import io.skep.model.Sealed;
 import io.skep.node.NodeKeys;
-import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,18 +85,7 @@ final class LastOutputTest {
       }
     }
 
-    LocalDaemon.run(
-            DaemonMain.commandLine(),
-            "restore",
-            folder + "/file",
-            "--key-file",
-            folder + "/key",
-            "--to",
-            folder + "/restored",
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next())
+    LocalDaemon.restore(folder.resolve("key"), folder.resolve("restored"), folder + "/file")
         .orThrow();
     LocalDaemon restored = start("restored");
     awaitKept(restored, "out of luck\uFFFD[2J", "password=hunter2");

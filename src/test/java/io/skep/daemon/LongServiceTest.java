@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.Main;
 import io.skep.files.Directories;
 import io.skep.journal.cassandra.TestKeyspace;
-import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import io.skep.testbed.StoppedManager;
@@ -174,19 +173,7 @@ final class LongServiceTest {
   }
 
   private void requireRestored(JsonNode web) throws IOException {
-    LocalDaemon.run(
-            DaemonMain.commandLine(),
-            "restore",
-            folder + "/file",
-            "--key-file",
-            folder + "/key",
-            "--to",
-            folder + "/new",
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next())
-        .orThrow();
+    LocalDaemon.restore(folder.resolve("key"), folder.resolve("new"), folder + "/file").orThrow();
     try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
       requireThinned(restored, web);
       requireRollback(restored);

@@ -13,6 +13,7 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ListenAddress;
 import io.skep.cli.Main;
 import io.skep.daemon.Daemon;
+import io.skep.daemon.DaemonMain;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
 import java.io.IOException;
@@ -142,6 +143,20 @@ public final class LocalDaemon implements AutoCloseable {
     Ran ran = run(parser, all);
     IDLE_PARSERS.add(parser);
     return ran;
+  }
+
+  /** Runs {@code restore} for a daemon on loopback. The arguments name what is restored. */
+  public static Ran restore(Path keyFile, Path to, String... arguments) {
+    Stream<String> usual =
+        Stream.of(
+            "restore",
+            "--key-file=" + keyFile,
+            "--to=" + to,
+            "--advertise-addr=127.0.0.1",
+            "--listen-addr=127.0.0.1:" + FreePorts.next());
+    return run(
+        DaemonMain.commandLine(),
+        Stream.concat(usual, Stream.of(arguments)).toArray(String[]::new));
   }
 
   /** Runs a command of Skep in this JVM. */
