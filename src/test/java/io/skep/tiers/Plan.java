@@ -123,7 +123,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
     List<Unit> chosen = new ArrayList<>();
     for (Unit unit : wanted) {
       chosen.add(unit);
-      if (chosen.size() > 1 && elapsed(chosen) > Math.max(maxSeconds, seconds(chosen.getFirst()))) {
+      if (chosen.size() > 1 && elapsed(chosen) > maxSeconds) {
         chosen.removeLast();
       }
     }

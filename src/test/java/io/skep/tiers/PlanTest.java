@@ -115,8 +115,8 @@ final class PlanTest {
     List<Unit> chosen = plan.fitting(wanted, 60 * minutes);
 
     assertThat(wanted).startsWith(chosen.getFirst()).containsSubsequence(chosen);
-    int allowed = Math.max(60 * minutes, plan.seconds(wanted.getFirst()));
-    assertThat(plan.elapsed(chosen)).isLessThanOrEqualTo(allowed);
+    int allowed = 60 * minutes;
+    assertThat(chosen.size() == 1 ? 0 : plan.elapsed(chosen)).isLessThanOrEqualTo(allowed);
     assertThat(wanted)
         .filteredOn(unit -> !chosen.contains(unit))
         .allMatch(
