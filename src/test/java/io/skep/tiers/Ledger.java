@@ -1,6 +1,5 @@
 package io.skep.tiers;
 
-
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +45,11 @@ record Ledger(Map<String, String> passed, List<String> history, Set<String> curr
             ? ""
             : "; './skep test oldest --minutes %d' runs them"
                 .formatted(plan.elapsed(due) / 60 + 1));
+    if (git(Path.of("."), Stream.of("rev-parse", "--is-shallow-repository"))
+        .out()
+        .contains("true")) {
+      System.out.println("this clone lacks older commits; 'git fetch --unshallow' gets them");
+    }
     System.exit(due.isEmpty() ? 0 : 1);
   }
 
@@ -89,7 +93,9 @@ record Ledger(Map<String, String> passed, List<String> history, Set<String> curr
 
   private static boolean hasSameProduct(Path checkout, String commit) {
     Stream<String> diff = Stream.of("diff", "--quiet", commit, "--");
-    return git(checkout, Stream.concat(diff, PRODUCT.stream())).exit() == 0;
+    Stream<String> untracked = Stream.of("ls-files", "--others", "--exclude-standard", "--");
+    return git(checkout, Stream.concat(diff, PRODUCT.stream())).exit() == 0
+        && git(checkout, Stream.concat(untracked, PRODUCT.stream())).orThrow().isEmpty();
   }
 
   private static Ran git(Path checkout, Stream<String> arguments) {

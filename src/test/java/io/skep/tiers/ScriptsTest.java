@@ -121,8 +121,10 @@ final class ScriptsTest {
         .map(Unit::name)
         .containsExactly("step:new", "step:lost", "step:older", "step:old");
     assertThat(ledger.age(units.get(3))).endsWith(", 3 commits ago");
-    Files.writeString(home.resolve("pom.xml"), "not committed");
-    assertThat(Ledger.read(home).due(units)).hasSameSizeAs(units);
+    for (String change : List.of("touch untracked", "rm untracked; echo 4 >pom.xml")) {
+      shell(change).orThrow();
+      assertThat(Ledger.read(home).due(units)).hasSameSizeAs(units);
+    }
   }
 
   @Test
