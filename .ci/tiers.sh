@@ -63,7 +63,7 @@ run_tests() {
   case $tier in
     fast | checks | chosen | ledger)
       if [ -n "$part" ] || $is_listing; then
-        die "--part and --list need the tier integration, exhaustive, all or ci, and no -Dtest or -Dgroups"
+        die "--part and --list need the tier integration, exhaustive, all, ci or oldest as the first argument, and no -Dtest or -Dgroups"
       fi
       ;;
   esac
