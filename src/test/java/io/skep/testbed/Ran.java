@@ -78,7 +78,12 @@ public record Ran(List<String> command, int exit, String out, String err) {
 
   @Override
   public String toString() {
-    return String.join(" ", command) + " -> " + exit + "\n" + out + err;
+    return String.join(" ", command)
+        + " -> "
+        + (exit == TIMED_OUT ? "timed out" : exit)
+        + "\n"
+        + out
+        + err;
   }
 
   /** Whether a program is installed. */

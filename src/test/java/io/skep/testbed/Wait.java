@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,11 +58,17 @@ public final class Wait {
 
   /** Waits for a result. A failure of the stage is the cause of a {@code CompletionException}. */
   public static <T> T await(CompletionStage<T> stage) {
-    return stage
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+    CompletableFuture<T> result = stage.toCompletableFuture().copy();
+    result
+        .handle((_, _) -> true)
+        .completeOnTimeout(false, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
+    if (!result.isDone()) {
+      throw new ConditionTimeoutException(
+          "timed out after %d s waiting for the result at %s"
+              .formatted(TIMEOUT.toSeconds(), caller()));
+    }
+    return result.join();
   }
 
   /** Waits until the assertions pass. */
