@@ -2,7 +2,6 @@ package io.skep.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +24,7 @@ final class EngineHostTest {
 
   @Test
   void whatRunsInsideSeesTheHostsOwnName(EngineHost host) {
-    assertThat(Ran.of(Duration.ofSeconds(10), host.inside(List.of("hostname"))).out())
-        .isEqualTo("node1\n");
+    assertThat(Ran.of(host.inside(List.of("hostname"))).out()).isEqualTo("node1\n");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.skep.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +88,6 @@ final class LanTest {
   }
 
   private static Ran inside(EngineHost host, String script) {
-    return Ran.of(Duration.ofSeconds(20), host.inside(List.of("sh", "-c", script)));
+    return Ran.of(host.inside(List.of("sh", "-c", script)));
   }
 }

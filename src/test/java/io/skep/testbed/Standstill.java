@@ -1,6 +1,5 @@
 package io.skep.testbed;
 
-import java.time.Duration;
 import java.util.List;
 
 /** Pauses processes: their connections stay open, but they do not respond. */
@@ -22,6 +21,6 @@ public final class Standstill {
   }
 
   private static void signal(String name, ProcessHandle process) {
-    Ran.of(Duration.ofSeconds(5), List.of("kill", "-" + name, "" + process.pid())).orThrow();
+    Ran.of(List.of("kill", "-" + name, "" + process.pid())).orThrow();
   }
 }
