@@ -207,8 +207,10 @@ final class GroupCommitTest {
         LogEntry.encode(new Operation.WriteEvents(entity, number, "w", List.of(body))));
   }
 
+  /** Also waits for the submitting thread, which listens for the answer only after submitting. */
   private void await(int entries) {
     Wait.await().until(() -> log.size() >= entries);
+    Wait.await(CompletableFuture.runAsync(() -> {}, thread));
   }
 
   private static List<Long> numbers(LogEntry entry) {
