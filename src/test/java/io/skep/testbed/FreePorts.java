@@ -15,8 +15,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>They are below the range from which Linux takes the ports of outgoing connections (32768 and
  * up). Otherwise, a connection of any process could take the port before the server has it.
  *
- * <p>All test JVMs count on in one file, so none gets a port that another is about to use. Daemons
- * with nearby control ports also have different ports for Raft and gossip.
+ * <p>All test JVMs count on in one file, so none gets a port that another is about to use. Every
+ * second port is left out, because a daemon whose Raft or gossip port is taken uses those that
+ * belong to the next control port.
  */
 public final class FreePorts {
   private static final int FIRST = 15_000;
@@ -36,7 +37,7 @@ public final class FreePorts {
               ? ThreadLocalRandom.current().nextInt(FIRST, END)
               : counter.readInt();
       do {
-        port = port + 1 < END ? port + 1 : FIRST;
+        port = port + 2 < END ? port + 2 : FIRST;
       } while (!isFree(port));
       counter.seek(0);
       counter.writeInt(port);
