@@ -87,12 +87,12 @@ final class PlanTest {
         .containsOnly(3L);
   }
 
-  /** The build, the fast tier and the checks need the rest of CI's 25 minutes. */
+  /** A slow machine takes nearly twice as long, after five minutes for the build and fast tier. */
   @Test
-  void theJobsOfEachRunOfCiAreExpectedToTakeAQuarterOfAnHour() {
+  void theJobsOfEachRunOfCiAreExpectedToTakeUnderElevenMinutes() {
     for (Share share : Share.all(3)) {
       List<Unit> jobs = run("ci", share).filter(unit -> unit.tier() != Tier.FAST).toList();
-      assertThat(plan.elapsed(jobs)).as("seconds of part " + share).isLessThan(15 * 60);
+      assertThat(plan.elapsed(jobs)).as("seconds of part " + share).isLessThan(11 * 60);
     }
   }
 
