@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -407,33 +408,19 @@ final class NetworksTest {
     String url = "http://" + address(0) + ":8080/cgi-bin/who";
     await().until(() -> !fetch(1, url).isEmpty());
     AtomicBoolean going = new AtomicBoolean(true);
-    List<CompletableFuture<List<String>>> clients = new ArrayList<>();
+    List<String> curl = List.of("curl", "-v", "--trace-time", "-sS", "-m", "5", url);
+    List<CompletableFuture<List<Ran>>> clients = new ArrayList<>();
     for (int host = 0; host < HOST_COUNT; host++) {
-      int from = host;
+      ProcessBuilder request = swarm.host(host).inside(curl);
       clients.add(
           CompletableFuture.supplyAsync(
-              () -> {
-                List<String> answers = new ArrayList<>();
-                while (going.get()) {
-                  answers.add(fetch(from, url));
-                }
-                return answers;
-              },
+              () -> Stream.iterate(request, _ -> going.get(), it -> it).map(Ran::of).toList(),
               task -> Thread.ofPlatform().start(task)));
     }
-    docker(0)
-        .ok(
-            "service",
-            "update",
-            "-q",
-            "--force",
-            "--update-monitor",
-            "1s",
-            "--detach=false",
-            "web");
+    docker(0).ok("service update -q --force --update-monitor 1s --detach=false web".split(" "));
     going.set(false);
-    for (CompletableFuture<List<String>> client : clients) {
-      assertThat(client.join()).isNotEmpty().doesNotContain("");
+    for (CompletableFuture<List<Ran>> client : clients) {
+      assertThat(client.join()).isNotEmpty().filteredOn(ran -> ran.out().isBlank()).isEmpty();
     }
   }
 
