@@ -87,7 +87,10 @@ final class PlanTest {
         .containsOnly(3L);
   }
 
-  /** A slow machine takes nearly twice as long, after five minutes for the build and fast tier. */
+  /**
+   * CI has 25 minutes. A slow machine needs five for the build and the fast tier, and for the jobs
+   * nearly twice their times in {@code .ci/times}.
+   */
   @Test
   void theJobsOfEachRunOfCiAreExpectedToTakeUnderElevenMinutes() {
     for (Share share : Share.all(3)) {
