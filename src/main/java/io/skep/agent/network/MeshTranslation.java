@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes the rules that pass connections to published ports on to tasks. A group of ports has two
@@ -76,9 +77,8 @@ final class MeshTranslation {
     for (Destinations to : versions) {
       forClients.addAll(forClients(group, to));
       List<String> own = to.own().isEmpty() ? to.spare() : to.own();
-      if (!own.isEmpty()) {
-        table.rule("own_" + name, match(group, to) + dnat(to, own, target(group)));
-      }
+      toOneOf(match(group, to), to, own, target(group))
+          .forEach(rule -> table.rule("own_" + name, rule));
     }
     if (table.has("own_" + name)) {
       lead("own", protocol, runs, "own_" + name);
@@ -108,17 +108,30 @@ final class MeshTranslation {
     if (!blocks.getFirst().endsWith("/0")) {
       match += to.ip() + " daddr { " + String.join(", ", blocks) + " } ";
     }
+    if (to.others().isEmpty()) {
+      return toOneOf(match, to, to.own(), target(group));
+    }
     List<String> rules = new ArrayList<>();
     if (!to.own().isEmpty()) {
       int all = to.own().size() + to.others().size();
-      String share =
-          to.others().isEmpty() ? "" : "numgen random mod " + all + " < " + to.own().size() + " ";
+      String share = "numgen random mod " + all + " < " + to.own().size() + " ";
       rules.add(match + share + dnat(to, to.own(), target(group)));
     }
-    if (!to.others().isEmpty()) {
-      rules.add(match + dnat(to, to.others(), "")); // The other node takes the published port.
-    }
+    rules.addAll(toOneOf(match, to, to.others(), "")); // The other node takes the published port.
     return rules;
+  }
+
+  /**
+   * Returns rules that translate every matching connection. The last one has no map of addresses: a
+   * packet that is in a chain while the kernel replaces it finds the chain's maps empty.
+   */
+  private static List<String> toOneOf(
+      String match, Destinations to, List<String> addresses, String port) {
+    return Stream.of(addresses, addresses.stream().limit(1).toList())
+        .filter(some -> !some.isEmpty())
+        .distinct()
+        .map(some -> match + dnat(to, some, port))
+        .toList();
   }
 
   private static String match(PortGroup group, Destinations to) {

@@ -41,6 +41,9 @@ final class VirtualIps {
   /**
    * A connection that has begun through the gateway stays with it. A virtual IP that no rule has
    * replaced belongs to a service without a ready task.
+   *
+   * <p>Hooks jump to {@code translate} twice: while the kernel changes the maps, a packet can draw
+   * the number of a task that is gone by the next rule.
    */
   private static final String COMMON =
       """
@@ -60,6 +63,7 @@ final class VirtualIps {
       }
       chain choose_forwarded { type nat hook prerouting priority -101;
       jump translate
+      jump translate
       }
       """;
 
@@ -69,6 +73,7 @@ final class VirtualIps {
           + """
           chain choose { type nat hook output priority -101;
           jump names
+          jump translate
           jump translate
           jump reset_unserved
           }
