@@ -69,7 +69,7 @@ final class AgentSessions {
   private final Assignment assignment;
   private final Map<NodeId, Session> sessions = new HashMap<>();
   private final Map<NodeId, Long> generations = new HashMap<>();
-  private final DrainedTasks draining = new DrainedTasks();
+  private final DrainedTasks draining;
 
   /** What the sessions were told of the networks; null while they are told nothing. */
   private @Nullable NetworkScopes scopes;
@@ -77,12 +77,13 @@ final class AgentSessions {
   /** Gets all assignments before they are sent. */
   private UnaryOperator<List<AssignedTask>> supply = UnaryOperator.identity();
 
-  AgentSessions(long term, Assignment assignment) {
-    this(term, assignment, NetworkScopes.SMALL);
+  AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes) {
+    this(term, assignment, nodes, NetworkScopes.SMALL);
   }
 
   /** The same with another size up to which each node gets all others. */
-  AgentSessions(long term, Assignment assignment, int small) {
+  AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes, int small) {
+    this.draining = new DrainedTasks(nodes.silent());
     this.small = small;
     this.term = term;
     this.assignment = assignment;

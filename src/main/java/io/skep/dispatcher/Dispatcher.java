@@ -143,7 +143,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.absentNodes = new AbsentNodes(nodeMonitoring.tasks().get());
     this.nanos = nodeMonitoring.nanos();
     this.clocks = nodeMonitoring.clocks();
-    this.agentSessions = new AgentSessions(term, new Assignment(decrypter));
+    this.agentSessions =
+        new AgentSessions(term, new Assignment(decrypter), nodeMonitoring.settings());
     this.nodes =
         new NodeMonitor(
             commands,

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,7 @@ import java.util.Queue;
  * there is nowhere else, waiting would only make the outage longer.
  */
 final class DrainedTasks {
-  /** How long to wait for nodes that do not answer. */
-  static final Duration LIMIT = Duration.ofSeconds(3);
+  private static final Duration MIN_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
   /** Says whether a node has applied all that it was sent up to a version of the networks. */
   interface Confirmations {
@@ -43,6 +43,14 @@ final class DrainedTasks {
   }
 
   private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
+
+  /** How long to wait for nodes that do not answer. */
+  private final Duration timeout;
+
+  /** A node is waited for at least as long as it may be {@code silent} and stay in balancers. */
+  DrainedTasks(Duration silent) {
+    timeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silent));
+  }
 
   /**
    * Whether a task must wait, because it took connections before this change and should stop now.
@@ -65,7 +73,7 @@ final class DrainedTasks {
    * @param senders the nodes that could send it connections
    */
   void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
-    waiting.put(task, new Waiting(version, now.plus(LIMIT), new ArrayDeque<>(senders)));
+    waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(senders)));
   }
 
   boolean isEmpty() {

@@ -62,7 +62,9 @@ final class FedSwarm {
   /** The same with another size up to which each node gets all others. */
   FedSwarm(int small, String... nodes) {
     this.small = small;
-    this.sessions = new AgentSessions(1, new Assignment(Sealed::base64), small);
+    this.sessions =
+        new AgentSessions(
+            1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults(), small);
     network("ingress", new NetworkEvent.NetworkCreated(NetworkSpec.initial().getFirst()));
     for (String node : nodes) {
       NodeDescription host = new NodeDescription("host-" + node, null, null, null, null);
@@ -188,7 +190,9 @@ final class FedSwarm {
   /** Ends all sessions. */
   void newLeader() {
     agents.clear();
-    sessions = new AgentSessions(1, new Assignment(Sealed::base64), small);
+    sessions =
+        new AgentSessions(
+            1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults(), small);
   }
 
   void applied(String node) {

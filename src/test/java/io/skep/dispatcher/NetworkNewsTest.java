@@ -17,6 +17,7 @@ import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskSpec;
@@ -29,6 +30,8 @@ import io.skep.state.SwarmView;
 import io.skep.state.World;
 import io.skep.testdata.Life;
 import io.skep.testdata.Specs;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -130,7 +133,8 @@ final class NetworkNewsTest {
 
   /** Stops the task of n1 while n3 confirms nothing; returns whether n1 is told at once. */
   private boolean stopsAtOnce() {
-    AgentSessions sessions = new AgentSessions(1, new Assignment(Sealed::base64));
+    AgentSessions sessions =
+        new AgentSessions(1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults());
     TestInbox<AgentMessage> agents = TestInbox.create();
     SwarmView before = world.view();
     sessions.open(new NodeId("n1"), agents.getRef(), before, List.of());
@@ -147,6 +151,18 @@ final class NetworkNewsTest {
     task(1, "", TaskState.RUNNING);
     task(2, "", TaskState.RUNNING);
     assertThat(stopsAtOnce()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 3000", "2500, 3000", "7000, 7000"})
+  void aNodeIsWaitedForAsLongAsItMayBeSilent(long silent, long waited) {
+    task(1, "", TaskState.RUNNING);
+    task(2, "", TaskState.RUNNING);
+    DrainedTasks draining = new DrainedTasks(Duration.ofMillis(silent));
+    draining.add(new TaskId("t1"), 1, List.of(new NodeId("n3")), Life.START);
+    Instant end = Life.START.plusMillis(waited);
+    assertThat(draining.release(world.view(), (_, _) -> false, end.minusMillis(1))).isEmpty();
+    assertThat(draining.release(world.view(), (_, _) -> false, end)).hasSize(1);
   }
 
   @Test

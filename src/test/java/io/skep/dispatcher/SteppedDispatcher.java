@@ -42,7 +42,8 @@ public final class SteppedDispatcher {
     this.commands = commands;
     this.clock = clock;
     this.seen = view;
-    this.agentSessions = new AgentSessions(term, new Assignment(text -> ""));
+    this.agentSessions =
+        new AgentSessions(term, new Assignment(text -> ""), FailureDetectorSettings.defaults());
     this.nodes =
         new NodeMonitor(
             commands, clock, ids, nanos, FailureDetectorSettings.defaults(), this::noted);
