@@ -49,6 +49,7 @@
     <skep.test.jvms>2</skep.test.jvms>
     <!-- The last level of the JIT compiler in tests. Level 4 pays off only in long computations. -->
     <skep.test.jit>1</skep.test.jit>
+    <skep.test.tmpdir>${java.io.tmpdir}</skep.test.tmpdir>
     <skep.test.reports>${project.build.directory}/surefire-reports</skep.test.reports>
     <!-- "./skep test" compiles with the checks in a directory of their own, beside the tests. -->
     <skep.build.directory>${project.basedir}/target</skep.build.directory>
@@ -533,7 +534,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=${skep.test.jit} -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${java.io.tmpdir} -Dpekko.test.timefactor=5</argLine>
+          <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=${skep.test.jit} -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${skep.test.tmpdir} -Dpekko.test.timefactor=5</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${skep.test.jvms}</forkCount>
           <!-- The simulations take longest, and so do not start last. -->

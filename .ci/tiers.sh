@@ -287,7 +287,7 @@ run_fast() {
 # Runs tests of the last build.
 surefire() {
   case " $* " in *" -Pcoverage "*) set -- "$@" jacoco:prepare-agent@record ;; esac
-  maven --no-transfer-progress "-Djava.io.tmpdir=${TMPDIR:-/tmp}" -Dquick "$@" surefire:test
+  maven --no-transfer-progress "-Dskep.test.tmpdir=${TMPDIR:-/tmp}" -Dquick "$@" surefire:test
 }
 
 test_again() {
