@@ -1,23 +1,18 @@
 package io.skep.dispatcher;
 
+import static io.skep.dispatcher.AssignedTasks.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.secret.SecretEvent.SecretCreated;
-import io.skep.entity.task.TaskCommand.AssignTask;
-import io.skep.entity.task.TaskCommand.CreateTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
-import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Cause;
-import io.skep.model.Decrypter;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.Recorded;
-import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
-import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NetworkSpec;
@@ -25,7 +20,6 @@ import io.skep.model.spec.NodeNetwork;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.Payload;
 import io.skep.state.LoggedEvent;
@@ -33,10 +27,7 @@ import io.skep.state.SwarmView;
 import io.skep.state.World;
 import io.skep.testdata.Life;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -52,19 +43,7 @@ final class AssignedDependenciesTest {
          {"Target":"host","Aliases":["a"]}]}
       """;
 
-  private final Assignment assignment =
-      new Assignment(
-          new Decrypter() {
-            @Override
-            public String open(Sealed sealed) {
-              return "";
-            }
-
-            @Override
-            public Optional<byte[]> payload(String object, SealedBytes sealed) {
-              return Optional.of("x".getBytes(StandardCharsets.UTF_8));
-            }
-          });
+  private final Assignment assignment = new Assignment(AssignedTasks.DECRYPTER);
 
   private SwarmView view = SwarmView.empty();
 
@@ -95,29 +74,9 @@ final class AssignedDependenciesTest {
   private void task(TaskState state) throws IOException {
     TaskSpec spec = new JsonMapper().readValue(SPEC, TaskSpec.class);
     World world =
-        new World()
-            .task(
-                TASK.value(),
-                new CreateTask(
-                    new TaskCreated(
-                        new ServiceId("s1"),
-                        "web",
-                        Map.of(),
-                        1,
-                        null,
-                        1,
-                        spec,
-                        null,
-                        TaskState.RUNNING,
-                        null,
-                        null)))
-            .task(TASK.value(), new AssignTask(NODE, status(TaskState.ASSIGNED), null))
+        AssignedTasks.assign(new World(), TASK.value(), spec)
             .task(TASK.value(), new ReportTaskStatus(NODE, status(state)));
     world.log().forEach(event -> happens(event.persistenceId(), event.recorded().event()));
-  }
-
-  private static TaskStatus status(TaskState state) {
-    return new TaskStatus(Life.START, state, "test", null, null, null);
   }
 
   /** Networks with a local driver must not be treated as overlays, which nodes do not support. */

@@ -1,27 +1,20 @@
 package io.skep.dispatcher;
 
+import static io.skep.dispatcher.AssignedTasks.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
-import io.skep.entity.task.TaskCommand.AssignTask;
-import io.skep.entity.task.TaskCommand.CreateTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
-import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
-import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import io.skep.state.World;
-import io.skep.testdata.Life;
 import io.skep.testdata.Specs;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -103,27 +96,7 @@ final class AssignmentTest {
   }
 
   private void task(String id, String image, TaskState state) {
-    TaskSpec spec = Specs.task(image);
-    world.task(
-        id,
-        new CreateTask(
-            new TaskCreated(
-                new ServiceId("s1"),
-                "web",
-                Map.of(),
-                1,
-                null,
-                1,
-                spec,
-                null,
-                TaskState.RUNNING,
-                null,
-                null)));
-    world.task(id, new AssignTask(NODE, status(TaskState.ASSIGNED), null));
+    AssignedTasks.assign(world, id, Specs.task(image));
     world.task(id, new ReportTaskStatus(NODE, status(state)));
-  }
-
-  private static TaskStatus status(TaskState state) {
-    return new TaskStatus(Life.START, state, "test", null, null, null);
   }
 }

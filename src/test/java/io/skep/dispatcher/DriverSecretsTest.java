@@ -1,28 +1,22 @@
 package io.skep.dispatcher;
 
+import static io.skep.dispatcher.AssignedTasks.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.entity.secret.SecretEvent.SecretCreated;
-import io.skep.entity.task.TaskCommand.AssignTask;
-import io.skep.entity.task.TaskCommand.CreateTask;
 import io.skep.entity.task.TaskEvent;
-import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Cause;
-import io.skep.model.Decrypter;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.Recorded;
 import io.skep.model.Release;
-import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
-import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DriverSupply;
@@ -37,7 +31,6 @@ import io.skep.state.SwarmView;
 import io.skep.state.World;
 import io.skep.testdata.Life;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,19 +57,7 @@ final class DriverSecretsTest implements SecretDrivers {
   private final List<AssignedTask> resent = new ArrayList<>();
   private final DriverSecrets secrets =
       new DriverSecrets(this, it -> deliver(it.task()), (_, why) -> rejections.add(why));
-  private final Assignment assignment =
-      new Assignment(
-          new Decrypter() {
-            @Override
-            public String open(Sealed sealed) {
-              return "";
-            }
-
-            @Override
-            public Optional<byte[]> payload(String object, SealedBytes sealed) {
-              return Optional.of("x".getBytes(StandardCharsets.UTF_8));
-            }
-          });
+  private final Assignment assignment = new Assignment(AssignedTasks.DECRYPTER);
   private SwarmView view = SwarmView.empty();
 
   @Override
@@ -101,22 +82,7 @@ final class DriverSecretsTest implements SecretDrivers {
             new PayloadSpec("pw.v2", labels, new LogDriver("vault", null), null), data));
     happens("secret|stored", new SecretCreated(new PayloadSpec("stored", null, null, null), data));
     TaskSpec spec = new JsonMapper().readValue(SPEC, TaskSpec.class);
-    TaskCreated created =
-        new TaskCreated(
-            new ServiceId("s1"),
-            "web",
-            Map.of(),
-            1,
-            null,
-            1,
-            spec,
-            null,
-            TaskState.RUNNING,
-            null,
-            null);
-    new World()
-        .task(TASK.value(), new CreateTask(created))
-        .task(TASK.value(), new AssignTask(NODE, status(TaskState.ASSIGNED), null))
+    AssignedTasks.assign(new World(), TASK.value(), spec)
         .log()
         .forEach(event -> happens(event.persistenceId(), event.recorded().event()));
   }
@@ -125,10 +91,6 @@ final class DriverSecretsTest implements SecretDrivers {
     Meta meta = new Meta(Life.START, Principal.system("test"), Cause.event(1));
     view = view.apply(new LoggedEvent(view.index() + 1, id, new Recorded<>(meta, event)));
     secrets.forgetSettled(view);
-  }
-
-  private static TaskStatus status(TaskState state) {
-    return new TaskStatus(Life.START, state, "test", null, null, null);
   }
 
   private void reaches(TaskState state) {

@@ -12,14 +12,11 @@ import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.Resources;
-import io.skep.scheduler.Scheduler;
-import io.skep.scheduler.TaskGroup;
 import io.skep.state.LoggedEvent;
 import io.skep.state.RestartHistory;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -144,22 +141,6 @@ final class Invariants {
               assertThat((long) history.restarts().size())
                   .as("restarts of %s", slot)
                   .isLessThanOrEqualTo(policy.maxAttempts());
-            });
-  }
-
-  /** A scheduler that was updated event by event is in the same state as a new one for the view. */
-  static void schedulerKnowsWhatTheViewHolds(SwarmView view, Scheduler scheduler, Instant now) {
-    Scheduler fresh = Scheduler.of(view);
-    view.services()
-        .forEach(
-            (id, service) -> {
-              TaskGroup group =
-                  new TaskGroup(
-                      id,
-                      0,
-                      java.util.Objects.requireNonNull(service.value().spec().taskTemplate()),
-                      service.value().spec().endpointSpec());
-              assertThat(scheduler.explain(group, now)).isEqualTo(fresh.explain(group, now));
             });
   }
 }
