@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every connection reaches a task, also one that begins while the kernel changes the rules. */
 @EngineTest
+@Tag("exhaustive")
 final class ChangingTablesTest {
   private static final int CHANGES = 4_000;
   private static final String FRONT = "10.0.1.2";
