@@ -14,7 +14,6 @@ import io.skep.agent.session.AgentLink;
 import io.skep.agent.session.LinkListener;
 import io.skep.api.control.SessionRoutes;
 import io.skep.ca.Credentials;
-import io.skep.daemon.settings.DefaultSettings;
 import io.skep.dispatcher.GossipCells;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.SessionServer;
@@ -27,6 +26,7 @@ import io.skep.protocol.Frame;
 import io.skep.protocol.TaskLogs;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.state.LiveView;
+import io.skep.testbed.TestSettings;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlManagerCalls;
 import io.skep.transport.ControlServer;
@@ -79,7 +79,7 @@ public final class SessionPeers {
               SessionServer.create(
                   credentials.identity().node(),
                   live,
-                  DefaultSettings.session(),
+                  TestSettings.of().membership().session(),
                   new GossipCells()),
               "gate",
               Props.empty());
@@ -169,7 +169,7 @@ public final class SessionPeers {
                   new ControlManagerCalls(client, Materializer.matFromSystem(system)),
                   logs == null ? new ContainerLogs(engine, calls) : logs,
                   this,
-                  DefaultSettings.link(),
+                  TestSettings.of().membership().link(),
                   new Random(1)),
               "link",
               Props.empty());
