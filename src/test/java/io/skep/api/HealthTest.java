@@ -9,12 +9,10 @@ import io.skep.api.health.ClientSight;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
 import io.skep.api.health.Metrics;
-import io.skep.api.health.MetricsSource;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,28 +30,11 @@ final class HealthTest extends ApiBench {
     Health health = new Health(world, local, () -> inside);
     new HealthRoutes(
             health,
-            new Metrics(new Nothing()),
+            new Metrics(new NoSwarm()),
             List::of,
             List::of,
             new ClientSight(Optional::empty, _ -> Rights.ALL))
         .addTo(routes);
-  }
-
-  private static final class Nothing implements MetricsSource {
-    @Override
-    public Optional<Managing> managing() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Map<String, Instant> certificates() {
-      return Map.of();
-    }
-
-    @Override
-    public long networkRepairs() {
-      return 0;
-    }
   }
 
   private JsonNode health(int status) throws IOException {

@@ -1,5 +1,7 @@
 package io.skep.backup;
 
+import static io.skep.backup.SwarmRestoreTest.answers;
+import static io.skep.backup.SwarmRestoreTest.create;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,18 +139,5 @@ final class JournalMoveTest {
 
   private Copied move(JournalKind from, JournalKind to) throws IOException {
     return JournalMove.move(data, from, to, cassandra.all(), () -> "", (step, at, all) -> {});
-  }
-
-  private static void create(SwarmMember manager, String name) {
-    manager.post(
-        "/services/create",
-        "{\"Name\":\"%s\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"a:1\"}}}"
-            .formatted(name));
-  }
-
-  private static List<JsonNode> answers(SwarmMember manager, long moment) {
-    return List.of("/services", "/secrets", "/nodes", "/tasks", "/swarm").stream()
-        .map(path -> manager.get(path + "?asOf=" + moment))
-        .toList();
   }
 }

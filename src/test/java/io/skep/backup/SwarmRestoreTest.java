@@ -172,14 +172,14 @@ final class SwarmRestoreTest {
     return manager.manager().system().view().current().index();
   }
 
-  private static void create(SwarmMember manager, String name) {
+  static void create(SwarmMember manager, String name) {
     manager.post(
         "/services/create",
         "{\"Name\":\"%s\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"a:1\"}}}"
             .formatted(name));
   }
 
-  private static List<JsonNode> answers(SwarmMember manager, long moment) {
+  static List<JsonNode> answers(SwarmMember manager, long moment) {
     return List.of("/services", "/secrets", "/nodes", "/tasks", "/swarm").stream()
         .map(path -> manager.get(path + "?asOf=" + moment))
         .toList();

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.skep.api.NoSwarm;
 import io.skep.api.health.Metrics;
-import io.skep.api.health.MetricsSource;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -81,22 +78,5 @@ final class MetricsPageTest {
         .map(names -> names.replace('"', '`'))
         .findFirst()
         .orElse("none");
-  }
-
-  private static final class NoSwarm implements MetricsSource {
-    @Override
-    public Optional<Managing> managing() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Map<String, Instant> certificates() {
-      return Map.of();
-    }
-
-    @Override
-    public long networkRepairs() {
-      return 0;
-    }
   }
 }
