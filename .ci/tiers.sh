@@ -146,7 +146,9 @@ run_checks() {
     rm -rf "$home/target/checks-of-changes"
     set -- "-DspotlessFiles=.*/($names)[.]java" "-Derror.prone.skip=(?!.*/($names)[.]java).*" "$@"
   fi
-  maven -q "-Dskep.build.directory=$home/target/$directory" spotless:check test-compile "$@" || status=1
+  # With -q, Maven would hide the warnings for which the compiler fails.
+  maven -Dorg.slf4j.simpleLogger.defaultLogLevel=warn --no-transfer-progress \
+    "-Dskep.build.directory=$home/target/$directory" spotless:check test-compile "$@" || status=1
   [ "$status" != 0 ] || echo "format and the checks of the compiler pass"
   return "$status"
 }
