@@ -1,7 +1,6 @@
 package io.skep.backup;
 
 import static io.skep.backup.SwarmRestoreTest.answers;
-import static io.skep.backup.SwarmRestoreTest.create;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,7 +55,7 @@ final class JournalMoveTest {
     long moment;
     try (SwarmMember manager = SwarmMember.founder(data)) {
       manager.post("/secrets/create", "{\"Name\":\"s\",\"Data\":\"eA==\"}");
-      create(manager, "web");
+      SwarmRestoreTest.create(manager, "web");
       moment = manager.manager().system().view().current().index();
       first = answers(manager, moment);
       assertThatThrownBy(() -> move(JournalKind.RAFT, JournalKind.CASSANDRA))
@@ -73,7 +72,7 @@ final class JournalMoveTest {
     try (SwarmMember manager = SwarmMember.back(data, cassandra)) {
       assertThat(answers(manager, moment)).isEqualTo(first);
       assertThat(root(manager, copied.events())).isEqualTo(copied.root());
-      create(manager, "api");
+      SwarmRestoreTest.create(manager, "api");
       moment = manager.manager().system().view().current().index();
       first = answers(manager, moment);
     }
@@ -81,7 +80,7 @@ final class JournalMoveTest {
 
     try (SwarmMember manager = SwarmMember.back(data, raft)) {
       assertThat(answers(manager, moment)).isEqualTo(first);
-      create(manager, "db");
+      SwarmRestoreTest.create(manager, "db");
       assertThat(manager.get("/services")).hasSize(3);
       assertThat(manager.manager().tree().trouble()).isEmpty();
     }

@@ -37,14 +37,16 @@ final class ChangingTablesTest {
     NetworkState state = MeshSwarm.publishing(List.of(MeshSwarm.port("tcp", 80, 80)), Map.of());
     PortGroup port = MeshPorts.of(state).groups().get("s").getFirst();
     String hook =
-        "chain out { type nat hook output priority 0;\nmeta l4proto . th dport vmap @%s\n}\n";
+        "chain out { type nat hook output priority 0;\nmeta l4proto . th dport vmap @"
+            + map
+            + "\n}\n";
     assertOnlyTasksAreReached(
         tasks -> {
           List<String> none = List.of();
           var to = new Destinations(false, here ? tasks : none, here ? none : tasks, none);
           Ruleset.Builder table = new Ruleset.Builder();
           new MeshTranslation(table, _ -> true).publish(port, List.of(to), false);
-          return table.build(Mesh.TABLE, MeshHooks.DECLARED, hook.formatted(map));
+          return table.build(Mesh.TABLE, MeshHooks.DECLARED, hook);
         });
   }
 
