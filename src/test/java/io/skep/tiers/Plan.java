@@ -28,7 +28,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   private static final int JOB_SECONDS = 120;
 
   /** A class of the integration tier that takes at least this long is not in every run of CI. */
-  private static final int MIN_LONG_SECONDS = 20;
+  private static final int MIN_LONG_SECONDS = 5;
 
   /**
    * Prints the jobs. The arguments are a tier, "all" or "ci" with the share, or "oldest" with the

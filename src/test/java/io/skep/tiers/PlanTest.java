@@ -82,20 +82,20 @@ final class PlanTest {
                     "integration:releases.ReleasesTest",
                     "integration:multijvm.CassandraFailoverTest",
                     "integration:multijvm.careless.CarelessOperatorTest",
-                    "integration:api.access.TeamVolumesTest")
+                    "integration:api.access.DriverSecretRightsTest")
                 .map(runs::get))
         .containsOnly(3L);
   }
 
   /**
    * CI has 25 minutes. A slow machine needs five for the build and the fast tier, and for the jobs
-   * nearly twice their times in {@code .ci/times}.
+   * over twice their times in {@code .ci/times}.
    */
   @Test
-  void theJobsOfEachRunOfCiAreExpectedToTakeUnderElevenMinutes() {
+  void theJobsOfEachRunOfCiAreExpectedToTakeUnderNineMinutes() {
     for (Share share : Share.all(3)) {
       List<Unit> jobs = run("ci", share).filter(unit -> unit.tier() != Tier.FAST).toList();
-      assertThat(plan.elapsed(jobs)).as("seconds of part " + share).isLessThan(11 * 60);
+      assertThat(plan.elapsed(jobs)).as("seconds of part " + share).isLessThan(9 * 60);
     }
   }
 
