@@ -253,17 +253,15 @@ run_tier() {
   return "$status"
 }
 
-# The checks keep one core busy for minutes, so they run beside the build and the tests. In a long
-# run they have the lowest priority, and use the time in which tests wait. The fast tier checks only
-# what differs from the default branch of the remote repository, as CI has checked the rest.
+# The checks keep one core busy for minutes, so they run beside the build and the tests. The fast tier
+# checks only what differs from the default branch of the remote repository, as CI has checked the rest.
 start_checks() {
-  priority=19 since=''
+  since=''
   if [ "$tier" = fast ]; then
-    priority=0
     since=$({ git -C "$home" merge-base HEAD origin/HEAD || git -C "$home" rev-parse HEAD; } 2>/dev/null | cut -c 1-12)
   fi
   # "timeout" passes a signal on to all processes that it has started.
-  SKEP_CHECK_SINCE=$since JAVA_HOME=${java_home:?} timeout 0 nice -n "$priority" "$home/skep" test checks "$@" \
+  SKEP_CHECK_SINCE=$since JAVA_HOME=${java_home:?} timeout 0 "$home/skep" test checks "$@" \
     </dev/null >"$reports/checks.log" 2>&1 &
   checking=$!
   trap '[ -z "$checking" ] || kill "$checking" 2>/dev/null' EXIT
