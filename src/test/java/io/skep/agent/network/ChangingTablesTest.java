@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every connection reaches a task, also one that begins while the kernel changes the rules. */
 @EngineTest
 @Tag("exhaustive")
+@Tag("alone") // On a busy machine, the kernel takes twenty times as long for each change.
 final class ChangingTablesTest {
   private static final int CHANGES = 4_000;
   private static final String FRONT = "10.0.1.2";
