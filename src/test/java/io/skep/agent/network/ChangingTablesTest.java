@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every connection reaches a task, also one that begins while the kernel changes the rules. */
 @EngineTest
 @Tag("exhaustive")
-@Tag("alone") // On a busy machine, the kernel takes twenty times as long for each change.
 final class ChangingTablesTest {
   private static final int CHANGES = 4_000;
   private static final String FRONT = "10.0.1.2";
@@ -76,6 +75,7 @@ final class ChangingTablesTest {
         new ProcessBuilder("nft", "-i")
             .redirectInput(changes.toFile())
             .redirectOutput(Redirect.DISCARD);
+    nft.environment().put("HOME", directory.toString()); // For its history of commands.
     try (BareHost host = new BareHost()) {
       host.run("ip addr add 10.0.1.1/24 dev lo; nft -f - <<'END'\n" + three.whole() + "END");
 
