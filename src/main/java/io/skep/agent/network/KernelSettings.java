@@ -39,7 +39,7 @@ final class KernelSettings {
    *
    * @param changes the number of changes in its namespace since then, as {@link RuleChanges} counts
    *     them
-   * @param sum its checksum; empty if it has not been read since
+   * @param sum its checksum; empty in a container, and if others changed rules while it was read
    */
   private record AppliedTable(Ruleset ruleset, long changes, String sum) {
     /** A table that has not been written. */
@@ -69,7 +69,7 @@ final class KernelSettings {
     KernelReading is =
         read(
             known == null && wanted.mesh() ? EnumSet.allOf(Section.class) : List.of(),
-            toCompare(wanted, changes, known == null));
+            toCompare(wanted, changes));
     failed = true;
     Map<TablePlace, AppliedTable> tables;
     try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
@@ -130,8 +130,27 @@ final class KernelSettings {
             new AppliedTable(
                 table.ruleset(), written.getOrDefault(place.pid(), table.changes()), table.sum()));
     applied = tables;
+    readSums();
     failed = false;
     return repairs.differences();
+  }
+
+  /**
+   * Takes the checksums of the host's tables that were just written. Without one, the next rule of
+   * the engine has a table replaced, and a connection that begins at that moment is not translated.
+   */
+  private void readSums() throws InterruptedException {
+    List<TablePlace> unread =
+        applied.keySet().stream()
+            .filter(place -> place.pid() == 0 && applied.get(place).sum().isEmpty())
+            .toList();
+    KernelReading is = read(List.of(), unread);
+    if (!unread.isEmpty() && RuleChanges.counts(List.of(0L)).equals(Map.of(0L, hostChanges))) {
+      for (TablePlace place : unread) {
+        applied.computeIfPresent(
+            place, (_, table) -> new AppliedTable(table.ruleset(), hostChanges, is.sum(place)));
+      }
+    }
   }
 
   private static void interfaces(WantedNetworks wanted, @Nullable WantedNetworks before) {
@@ -176,8 +195,7 @@ final class KernelSettings {
               if (!text.isEmpty()) {
                 commands.add(new Correction(difference(place, old, same), place.write(text)));
               }
-              String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
-              tables.put(place, new AppliedTable(table, count, text.isEmpty() ? sum : ""));
+              tables.put(place, new AppliedTable(table, count, text.isEmpty() ? old.sum() : ""));
             });
     // Containers that have left all networks may run on.
     places.stream()
@@ -219,17 +237,10 @@ final class KernelSettings {
    * The host's tables of which a checksum is needed: others change rules there too, such as the
    * engine. In a container nobody does, so a change there is enough to write the table again.
    */
-  private List<TablePlace> toCompare(WantedNetworks wanted, Map<Long, Long> changes, boolean all) {
-    List<TablePlace> chosen = new ArrayList<>();
-    for (TablePlace place : wanted.tables().keySet()) {
-      AppliedTable old = applied.get(place);
-      if (place.pid() == 0 && old != null) {
-        boolean same = changes.getOrDefault(0L, old.changes()) == old.changes();
-        if (old.sum().isEmpty() ? same && all : !same) {
-          chosen.add(place);
-        }
-      }
-    }
-    return chosen;
+  private List<TablePlace> toCompare(WantedNetworks wanted, Map<Long, Long> changes) {
+    return wanted.tables().keySet().stream()
+        .filter(place -> !applied.getOrDefault(place, AppliedTable.NONE).sum().isEmpty())
+        .filter(_ -> changes.getOrDefault(0L, hostChanges) != hostChanges)
+        .toList();
   }
 }

@@ -179,12 +179,15 @@ final class KernelSettingsTest {
     }
   }
 
-  /** The engine changes rules all the time. That is no repair, and nobody is told. */
+  /** The engine changes rules all the time. The table stays, and nobody is told. */
   @Test
   void tablesOfOthersDoNotMatter() throws Exception {
     align(wanted(true), false);
+    Callable<String> withHandles = () -> shell.run("nft -a list table inet skep").text();
+    String written = inNode(withHandles);
     inNode(() -> shell.run("nft add table ip other"));
     assertThat(align(wanted(true), false)).isEmpty();
+    assertThat(inNode(withHandles)).contains("handle").isEqualTo(written);
     assertThat(align(wanted(true), true)).isEmpty();
     inNode(() -> shell.run("nft delete table ip other"));
     assertThat(align(wanted(true), false)).isEmpty();
