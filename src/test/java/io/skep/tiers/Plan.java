@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * Chooses what a run of {@code skep test} consists of, and packs it into jobs for {@code .ci/jobs}.
  *
  * @param units all that there is to run
- * @param times the expected seconds, by the name of a unit
+ * @param times the elapsed seconds and the CPU seconds, as in {@code .ci/times}, by a unit's name
  */
-record Plan(List<Unit> units, Map<String, Integer> times) {
+record Plan(List<Unit> units, Map<String, String> times) {
 
   /** Short classes share a JVM for at least this time, as its start takes long. */
   private static final int JOB_SECONDS = 120;
@@ -53,12 +53,11 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
     return of(cases, steps, readTimes());
   }
 
-  static Map<String, Integer> readTimes() throws IOException {
-    return UnitTable.read(Path.of(".ci/times"), "\\d{1,6} \\S+", "SECONDS CPU").entrySet().stream()
-        .collect(toMap(Map.Entry::getKey, entry -> Integer.parseInt(entry.getValue())));
+  static Map<String, String> readTimes() throws IOException {
+    return UnitTable.read(Path.of(".ci/times"), "\\d{1,6} (\\d{1,6}|-)", "SECONDS CPU");
   }
 
-  static Plan of(List<Case> cases, List<String> steps, Map<String, Integer> times) {
+  static Plan of(List<Case> cases, List<String> steps, Map<String, String> times) {
     List<Unit> units = new ArrayList<>(List.of(new Unit.Fast()));
     steps.forEach(step -> units.add(new Unit.Step(step)));
     for (Pass pass : Pass.values()) {
@@ -100,7 +99,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
               .filter(unit -> unit.tier() != Tier.EXHAUSTIVE)
               .collect(partitioningBy(this::rotates));
       return Stream.concat(
-              byLength.get(false).stream(), share.of(byLength.get(true), this::seconds).stream())
+              byLength.get(false).stream(), share.of(byLength.get(true), this::cpuSeconds).stream())
           .toList();
     }
     return share.of(
@@ -112,7 +111,7 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
 
   /** A class that has not been measured runs always, as does one with the tag {@code gate}. */
   private boolean rotates(Unit unit) {
-    return times.getOrDefault(unit.name(), 0) >= MIN_LONG_SECONDS && !unit.hasTag("gate");
+    return measured(unit, 0, 0) >= MIN_LONG_SECONDS && !unit.hasTag("gate");
   }
 
   /**
@@ -202,7 +201,17 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   }
 
   int seconds(Unit unit) {
-    return times.getOrDefault(unit.name(), unit.defaultSeconds());
+    return measured(unit, 0, unit.defaultSeconds());
+  }
+
+  /** CI keeps both cores busy, so CPU time decides how long it takes. */
+  private int cpuSeconds(Unit unit) {
+    return Math.max(1, measured(unit, 1, seconds(unit)));
+  }
+
+  private int measured(Unit unit, int column, int otherwise) {
+    String value = times.getOrDefault(unit.name(), "- -").split(" ")[column];
+    return value.equals("-") ? otherwise : Integer.parseInt(value);
   }
 
   int seconds(List<Unit> job) {

@@ -135,7 +135,7 @@ final class PlanTest {
                 new Case("multijvm.NewTest", "brief", Set.of("exhaustive"), 0),
                 new Case("multijvm.NewTest", "lengthy", Set.of("exhaustive"), 2)),
             List.of(),
-            Map.of("exhaustive:multijvm.NewTest#lengthy:2/2", 900));
+            Map.of("exhaustive:multijvm.NewTest#lengthy:2/2", "900 -"));
 
     assertThat(small.jobs(small.select("exhaustive", new Share(2, 2))).stream().map(small::line))
         .containsExactly(

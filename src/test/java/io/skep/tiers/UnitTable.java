@@ -11,7 +11,7 @@ final class UnitTable {
   private UnitTable() {}
 
   /**
-   * Returns the first column by the unit's name. Of two lines for one unit, the first counts.
+   * Returns the other columns by the unit's name. Of two lines for one unit, the first counts.
    *
    * @param columns a regular expression for what precedes the name
    * @param expected the columns in words, for an error
@@ -19,9 +19,9 @@ final class UnitTable {
   static Map<String, String> read(Path file, String columns, String expected) throws IOException {
     Map<String, String> values = new HashMap<>();
     for (String line : Files.readString(file).replace("\uFEFF", "").lines().toList()) {
-      String[] words = line.strip().split("\\s+");
-      if (String.join(" ", words).matches(columns + " \\S+")) {
-        values.putIfAbsent(words[words.length - 1], words[0]);
+      String words = line.strip().replaceAll("\\s+", " ");
+      if (words.matches(columns + " \\S+")) {
+        values.putIfAbsent(words.replaceAll(".* ", ""), words.replaceAll(" \\S+$", ""));
       } else if (!line.isBlank()) {
         throw new IOException("%s: '%s' (expected: %s JOB)".formatted(file, line, expected));
       }
