@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The leader fails while a manager is added or removed. Such a change has two entries: a joint
  * configuration of the old and the new members, and then the new one.
  */
-@Tag("integration")
+@Tag("exhaustive")
 final class InterruptedChangeTest {
   private static final String RECEIVING = "RaftServerImpl.appendEntries";
 

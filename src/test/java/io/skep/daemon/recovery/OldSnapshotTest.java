@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine of a manager is put back to a snapshot, and nobody tells Skep. */
-@Tag("integration")
+@Tag("exhaustive")
 final class OldSnapshotTest {
   private final Hosts hosts;
 
