@@ -512,6 +512,7 @@
           <compilerArgs>
             <!-- The second JIT compiler takes more time from javac than it saves. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
         </configuration>
         <executions>
@@ -534,7 +535,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=${skep.test.jit} -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${skep.test.tmpdir} -Dpekko.test.timefactor=5</argLine>
+          <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=${skep.test.jit} -XX:+UseSerialGC -Xmn128m -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${skep.test.tmpdir} -Dpekko.test.timefactor=5</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${skep.test.jvms}</forkCount>
           <!-- The simulations take longest, and so do not start last. -->
