@@ -163,7 +163,7 @@ run_planner() {
   steps='package apt tutorial compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
-  (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+  (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-StackTraceInThrowable \
     -cp "target/classes:target/test-classes:$(cat target/bench.classpath)" \
     "io.skep.tiers.$class" "$@" $steps)
 }
