@@ -141,9 +141,7 @@ final class KernelSettings {
    */
   private void readSums() throws InterruptedException {
     List<TablePlace> unread =
-        applied.keySet().stream()
-            .filter(place -> place.pid() == 0 && applied.get(place).sum().isEmpty())
-            .toList();
+        applied.keySet().stream().filter(place -> place.pid() == 0 && !hasSum(place)).toList();
     KernelReading is = read(List.of(), unread);
     if (!unread.isEmpty() && RuleChanges.counts(List.of(0L)).equals(Map.of(0L, hostChanges))) {
       for (TablePlace place : unread) {
@@ -239,8 +237,12 @@ final class KernelSettings {
    */
   private List<TablePlace> toCompare(WantedNetworks wanted, Map<Long, Long> changes) {
     return wanted.tables().keySet().stream()
-        .filter(place -> !applied.getOrDefault(place, AppliedTable.NONE).sum().isEmpty())
+        .filter(this::hasSum)
         .filter(_ -> changes.getOrDefault(0L, hostChanges) != hostChanges)
         .toList();
+  }
+
+  private boolean hasSum(TablePlace place) {
+    return !applied.getOrDefault(place, AppliedTable.NONE).sum().isEmpty();
   }
 }
