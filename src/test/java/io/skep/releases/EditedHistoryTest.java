@@ -51,7 +51,7 @@ import picocli.CommandLine;
  * {@code skep verify} accepts the files of each release, and notices a change of any kind of line.
  * It once accepted an export in which events had been blanked.
  */
-@Tag("integration")
+@Tag("exhaustive")
 final class EditedHistoryTest {
   private static final String TODAY = "today";
   private static final Pattern MANIFEST = Pattern.compile("\"manifest\":\"([^\"]*)");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * are.
  */
 @EngineTest
-@Tag("integration")
+@Tag("exhaustive")
 final class ReleaseScriptTest {
   static Stream<Kept> releases() {
     return Kept.all();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More real nodes than one cell takes, each with its own gossip, in one JVM. */
-@Tag("integration")
+@Tag("exhaustive")
 final class GossipCellsSwarmTest {
 
   /** Waits until each node reaches the nodes of its cell, and no others. */
