@@ -1,5 +1,6 @@
 package io.skep.tiers;
 
+import static java.util.Comparator.comparingInt;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.partitioningBy;
@@ -167,7 +168,9 @@ record Plan(List<Unit> units, Map<String, String> times) {
         jobs.getLast().add(unit);
       }
     }
-    jobs.sort(Comparator.comparingInt(job -> -seconds(job)));
+    // Beside three others, a job also waits for a core about twice as long as it uses one.
+    jobs.sort(
+        comparingInt(job -> -seconds(job) - 2 * job.stream().mapToInt(this::cpuSeconds).sum()));
     return jobs;
   }
 
