@@ -328,6 +328,7 @@ final class ManagersTest {
       managers.move(name);
     }
     await().until(() -> all.stream().noneMatch(name -> managers.get(name).managers().hasQuorum()));
+    await().until(() -> all.stream().noneMatch(name -> managers.get(name).leadership().isReady()));
     for (String name : all) {
       for (String other : all) {
         managers.get(name).managers().redirect(other, managers.address(other));
