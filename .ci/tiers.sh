@@ -133,14 +133,15 @@ install_for_tier() {
   install_missing
 }
 
-# With SKEP_CHECK_SINCE, checks only what differs from that commit.
+# With SKEP_CHECK_SINCE, checks only what differs from that commit, and the source that names it.
 run_checks() {
   status=0 directory=checks changed=pom.xml
   [ -z "${SKEP_CHECK_SINCE:-}" ] || changed=$(changed_since "$SKEP_CHECK_SINCE") || changed=pom.xml
   ! echo "$changed" | grep -qvE '^$|\.(java|md)$' || "$home/.ci/lint" || status=1
   if ! echo "$changed" | grep -qx pom.xml; then
-    names=$(echo "$changed" | sed -n 's|.*/\([A-Za-z0-9_-]*\)\.java$|\1|p' | paste -sd '|' -)
+    names=$(echo "$changed" | print_classes)
     [ -n "$names" ] || return "$status"
+    names=$({ echo "$changed" && grep -rlwE "$names" "$home/src/main/java"; } | print_classes)
     # Maven compiles only after a change, so the directory of an earlier check must not be used.
     directory=checks-of-changes
     rm -rf "$home/target/checks-of-changes"
@@ -153,6 +154,11 @@ run_checks() {
   return "$status"
 }
 
+# Prints the names of the Java files in the input as a regular expression.
+print_classes() {
+  sed -n 's|.*/\([A-Za-z0-9_-]*\)\.java$|\1|p' | sort -u | paste -sd '|' -
+}
+
 changed_since() {
   git -C "$home" diff --name-only "$1" -- && git -C "$home" ls-files --others --exclude-standard
 }
@@ -160,7 +166,7 @@ changed_since() {
 # Runs a class of io.skep.tiers, with the steps after its arguments.
 run_planner() {
   class=$1 && shift
-  steps='package apt tutorial compare host-networkd host-networkmanager'
+  steps='checks package apt tutorial compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
   (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-StackTraceInThrowable \
@@ -255,10 +261,13 @@ run_tier() {
 
 # The checks keep one core busy for minutes, so they run beside the build and the tests. The fast tier
 # checks only what differs from the default branch of the remote repository, as CI has checked the rest.
+# CI checks what differs from the commit at which the ledger has the checks of all files.
 start_checks() {
   since=''
   if [ "$tier" = fast ]; then
     since=$({ git -C "$home" merge-base HEAD origin/HEAD || git -C "$home" rev-parse HEAD; } 2>/dev/null | cut -c 1-12)
+  elif [ "$tier" = ci ]; then
+    since=$(awk '$2 == "step:checks" { print $1; exit }' "$home/.ci/ledger")
   fi
   # "timeout" passes a signal on to all processes that it has started.
   SKEP_CHECK_SINCE=$since JAVA_HOME=${java_home:?} timeout 0 "$home/skep" test checks "$@" \
