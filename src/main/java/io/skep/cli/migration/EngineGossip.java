@@ -18,6 +18,9 @@ record EngineGossip(ApiClient engine, Progress progress) {
 
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
+  /** An engine that has found no peer tries again after a minute. */
+  private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(90);
+
   /** Lets the host with the highest address leave after all others. */
   void awaitTurn(String address) {
     Optional<String> _ =
@@ -31,14 +34,36 @@ record EngineGossip(ApiClient engine, Progress progress) {
             });
   }
 
+  /**
+   * Waits until this many engines gossip, because a node is ready before that, and its tasks would
+   * neither find nor reach the others. Only the ingress network shows the peers.
+   */
+  void awaitPeers(int count) {
+    progress
+        .await(
+            PEERS_TIMEOUT,
+            () ->
+                ingress().isPresent() && peers().size() < count
+                    ? List.of("the engines to find each other on port " + PORT)
+                    : List.of())
+        .ifPresent(what -> progress.say("warning: no longer waiting for " + what));
+  }
+
+  private Optional<JsonNode> ingress() {
+    return engine
+        .get("/networks")
+        .valueStream()
+        .filter(network -> network.path("Ingress").asBoolean())
+        .findAny();
+  }
+
   private List<String> peers() {
-    for (JsonNode network : engine.get("/networks")) {
-      if (network.path("Ingress").asBoolean()) {
-        JsonNode details = engine.get("/networks/" + network.path("Id").asText());
-        return details.path("Peers").findValuesAsText("IP").stream().distinct().sorted().toList();
-      }
-    }
-    return List.of();
+    return ingress().stream()
+        .map(network -> engine.get("/networks/" + network.path("Id").asText()))
+        .flatMap(details -> details.path("Peers").findValuesAsText("IP").stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /**

@@ -161,10 +161,12 @@ final class MigrateBackCommand implements Callable<Integer> {
   private ReturnPlan restart(MovingHost host, HostRecord record) {
     SavedSwarm saved = host.file(record).read();
     DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
-    swarm.awaitNodes(
+    var awaited =
         saved.inventory().nodesUp().stream()
             .filter(node -> !without.contains(node.hostname()))
-            .toList());
+            .toList();
+    swarm.awaitNodes(awaited);
+    new EngineGossip(host.engine(), host.progress()).awaitPeers(awaited.size());
     ReturnPlan plan = swarm.restart(saved);
     plan.incomplete()
         .forEach(
