@@ -19,7 +19,7 @@ Usage: skep test [TIER] [--part K/N] [--list] [MAVEN OPTION...]
   integration   engines, Raft, Cassandra, browser, several hosts and some chaos faults
   exhaustive    all other faults, stacks and seeds, a second engine, packages and upgrades
   all           all of these
-  ci            the checks and the first two tiers; --part divides only the long classes
+  ci            the checks of changed files and the first two tiers; --part divides only the long classes
   oldest        the exhaustive jobs that passed longest ago, for about N minutes
   ledger        lists the exhaustive jobs that have not passed on this code, and fails if there are any
 
@@ -230,6 +230,7 @@ run_tier() {
     chosen) surefire "$@" || status=1 ;;
     *)
       print_jobs >"$reports/jobs"
+      case " $* " in *" -Dquick "*) sed -i '/ step:checks /d' "$reports/jobs" ;; esac
       [ "$tier" != oldest ] || [ -s "$reports/jobs" ] || { echo "all jobs have passed on this code" && return; }
       ! grep -qE ' step:(package|apt|tutorial|compare|host-[a-z]*) ' "$reports/jobs" ||
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
