@@ -216,7 +216,7 @@ run_tier() {
   # An option can make a test do less.
   case $* in '' | -Dquick) commit=$(print_clean_commit) ;; *) commit='' ;; esac
   case "$tier $* " in
-    *" -Dquick "* | integration* | exhaustive* | oldest* | chosen*) checking='' ;;
+    *" -Dquick "* | integration* | exhaustive* | all* | oldest* | chosen*) checking='' ;;
     *) start_checks "$@" ;;
   esac
   echo "building"
