@@ -21,7 +21,7 @@ public final class ScheduleRecorder {
     run(
         work,
         arguments[1],
-        Recorder.INIT.replace("127.0.0.78", "127.0.0.79"), // its test runs beside ReleasesTest
+        Recorder.INIT,
         create("second", MONDAYS),
         create("steps", "0 9 */10 * MON"));
     run(

@@ -1,13 +1,22 @@
 package io.skep.testbed;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 
 /**
  * Loopback ports for servers that tests start later.
@@ -22,6 +31,8 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePorts {
   private static final int FIRST = 15_000;
   private static final int END = 32_000;
+  private static final Pattern RELEASE_ADDRESS =
+      Pattern.compile("listenAddress\"\\s*:\\s*\"127[.]0[.]0[.]7[789]:");
   private static final File COUNTER =
       new File(
           System.getProperty("java.io.tmpdir"), "skep-ports-" + System.getProperty("user.name"));
@@ -45,6 +56,21 @@ public final class FreePorts {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Waits until no other JVM has a daemon on the data of a release, if this directory is such data.
+   * All of them have stored the same address. Closing the result lets the next JVM go on.
+   */
+  static Closeable lockStoredAddress(Path data) throws IOException {
+    Path state = data.resolve("swarm/state.json");
+    if (!Files.isRegularFile(state)
+        || !RELEASE_ADDRESS.matcher(Files.readString(state, ISO_8859_1)).find()) {
+      return () -> {};
+    }
+    FileChannel file = FileChannel.open(Path.of(COUNTER + ".releases"), CREATE, WRITE);
+    var _ = file.lock();
+    return file;
   }
 
   private static boolean isFree(int port) {

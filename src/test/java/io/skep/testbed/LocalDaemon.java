@@ -16,6 +16,7 @@ import io.skep.daemon.Daemon;
 import io.skep.daemon.DaemonMain;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,6 +47,7 @@ public final class LocalDaemon implements AutoCloseable {
           .withImage("a:1", Program.forever());
   private final Daemon daemon;
   private final String host;
+  private final Closeable addressLock;
 
   /** Starts a daemon with this data directory, and these lines of settings. */
   public LocalDaemon(Path data, String... settings) throws IOException {
@@ -63,16 +65,22 @@ public final class LocalDaemon implements AutoCloseable {
       throws IOException {
     this.host = "unix://" + data + ".sock";
     Settings loaded = TestSettings.load(Path.of(data + ".conf"), settings);
-    this.daemon =
-        Daemon.start(
-            new DaemonOptions(
-                data,
-                List.of(ListenAddress.parse(host)),
-                engine,
-                swap.apply(containers),
-                loaded,
-                null,
-                Optional.empty()));
+    this.addressLock = FreePorts.lockStoredAddress(data);
+    try {
+      this.daemon =
+          Daemon.start(
+              new DaemonOptions(
+                  data,
+                  List.of(ListenAddress.parse(host)),
+                  engine,
+                  swap.apply(containers),
+                  loaded,
+                  null,
+                  Optional.empty()));
+    } catch (RuntimeException e) {
+      addressLock.close();
+      throw e;
+    }
   }
 
   public List<String> routeNames() {
@@ -208,6 +216,10 @@ public final class LocalDaemon implements AutoCloseable {
 
   @Override
   public void close() {
-    daemon.close();
+    try (addressLock) {
+      daemon.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
