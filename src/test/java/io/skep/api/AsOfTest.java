@@ -142,10 +142,7 @@ final class AsOfTest extends ApiBench {
 
   private RawClient.Answer ask(String method, String target, String body) throws IOException {
     try (RawClient client = facade.client()) {
-      client.send(
-          "%s %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-              .formatted(method, target, body.length(), body));
-      return client.answer(method);
+      return client.ask(method, target, body);
     }
   }
 }

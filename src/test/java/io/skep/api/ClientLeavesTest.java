@@ -59,10 +59,7 @@ final class ClientLeavesTest extends ApiBench {
   @Test
   void soDoTheOtherReadersOfTheHistory() throws IOException {
     String spec = "{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"a\"}}}";
-    client.send(
-        "POST /services/create HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(spec.length(), spec));
-    assertThat(client.answer("POST").status()).isEqualTo(201);
+    assertThat(client.ask("POST", "/services/create", spec).status()).isEqualTo(201);
     for (String path :
         List.of(
             "why/service/web",

@@ -55,9 +55,6 @@ final class LargeRevisionsTest extends ApiBench {
         {"Name":"web","Labels":{"large":"%s"},"TaskTemplate":{"ContainerSpec":{"Image":"a:%d"}}}\
         """
             .formatted(LARGE, revision);
-    client.send(
-        "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(target, spec.length(), spec));
-    assertThat(client.answer("POST").status()).isBetween(200, 201);
+    assertThat(client.ask("POST", target, spec).status()).isBetween(200, 201);
   }
 }

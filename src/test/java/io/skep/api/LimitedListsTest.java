@@ -93,12 +93,7 @@ final class LimitedListsTest extends ApiBench {
   }
 
   private void post(String path, String body) throws IOException {
-    RawClient.Answer answer =
-        client
-            .send(
-                "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                    .formatted(path, body.length(), body.replace('\'', '"')))
-            .answer("POST");
+    RawClient.Answer answer = client.ask("POST", path, body.replace('\'', '"'));
     assertThat(answer.status()).as(answer.body()).isBetween(200, 201);
   }
 

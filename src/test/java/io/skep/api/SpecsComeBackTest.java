@@ -195,12 +195,7 @@ final class SpecsComeBackTest extends ApiBench {
   }
 
   private String send(String method, String path, String body) throws IOException {
-    RawClient.Answer answer =
-        client
-            .send(
-                "%s %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                    .formatted(method, path, body.length(), body))
-            .answer(method);
+    RawClient.Answer answer = client.ask(method, path, body);
     assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
     return answer.body();
   }

@@ -62,11 +62,7 @@ final class StrictFieldsTest extends ApiBench {
 
   private RawClient.Answer post(String path, JsonNode json) throws IOException {
     String body = json.toString();
-    return client
-        .send(
-            "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(path, body.length(), body))
-        .answer("POST");
+    return client.ask("POST", path, body);
   }
 
   private JsonNode get(String path) throws IOException {

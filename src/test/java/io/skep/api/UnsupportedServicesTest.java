@@ -23,11 +23,7 @@ final class UnsupportedServicesTest extends ApiBench {
   }
 
   private RawClient.Answer submit(String path, String body) throws IOException {
-    return client
-        .send(
-            "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(path, body.length(), body))
-        .answer("POST");
+    return client.ask("POST", path, body);
   }
 
   private RawClient.Answer change(String fields) throws IOException {

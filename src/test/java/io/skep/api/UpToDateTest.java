@@ -82,12 +82,7 @@ final class UpToDateTest extends ApiBench {
         ("{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"alpine\"},"
                 + "\"Placement\":{\"Constraints\":%s}}}")
             .formatted(constraints);
-    RawClient.Answer answer =
-        client
-            .send(
-                "POST %s HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                    .formatted(target, body.length(), body))
-            .answer("POST");
+    RawClient.Answer answer = client.ask("POST", target, body);
     assertThat(answer.status()).as(answer.body()).isLessThan(300);
   }
 

@@ -113,10 +113,7 @@ final class WhatIfRoutesTest extends ApiBench {
 
   private RawClient.Answer post(String target, String body) throws IOException {
     try (RawClient one = facade.client()) {
-      one.send(
-          "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-              .formatted(target, body.length(), body));
-      return one.answer("POST");
+      return one.ask("POST", target, body);
     }
   }
 }

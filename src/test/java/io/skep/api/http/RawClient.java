@@ -49,6 +49,14 @@ public final class RawClient implements AutoCloseable {
     return request("GET", target).answer("GET");
   }
 
+  /** Sends a request with a body of JSON, and reads the answer. */
+  public Answer ask(String method, String target, String body) throws IOException {
+    send(
+        "%s %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(method, target, body.length(), body));
+    return answer(method);
+  }
+
   public ResponseHead head() throws IOException {
     return input.readResponse();
   }

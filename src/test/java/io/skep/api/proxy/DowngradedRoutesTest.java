@@ -89,10 +89,7 @@ final class DowngradedRoutesTest {
   }
 
   private RawClient.Answer post(String target, String body) throws IOException {
-    client.send(
-        "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\n".formatted(target)
-            + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body));
-    return client.answer("POST");
+    return client.ask("POST", target, body);
   }
 
   private static String filters(String json) {
