@@ -10,26 +10,19 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.CanaryProgress;
-import io.skep.state.LoggedEvent;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Users update, scale, promote and roll back a service with canaries, while hosts and leaders fail.
  */
-public final class CanaryStory {
+public final class CanaryStory extends SeededStory {
   private static final int ACTS = 15;
 
-  private final long seed;
-  private final SimulatedSwarm swarm;
-  private final Chance chance;
   private final RandomSpecs random;
   private final Hosts hosts;
   private final ServiceId id;
@@ -37,9 +30,7 @@ public final class CanaryStory {
   private Map<String, String> labels;
 
   CanaryStory(long seed) {
-    this.seed = seed;
-    swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
-    chance = swarm.chance();
+    super(seed, new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS));
     random = new RandomSpecs(chance);
     hosts = new Hosts(swarm);
     id = new ServiceId(swarm.newId());
@@ -52,31 +43,12 @@ public final class CanaryStory {
     swarm.listen(new CanaryLaws()::event);
   }
 
-  /** Whether one of the first seeds breaks this law. */
   public static boolean breaks(String law, long seeds) {
-    return LongStream.rangeClosed(1, seeds)
-        .mapToObj(seed -> new CanaryStory(seed).run())
-        .flatMap(Optional::stream)
-        .anyMatch(broken -> broken.law().equals(law));
+    return breaks(law, seeds, CanaryStory::new);
   }
 
-  /** Tells the story, and returns the law that it breaks. */
-  Optional<Simulate.Broken> run() {
-    try {
-      trouble();
-      peace();
-      Replay.check(log(), swarm.view(), chance.below(8) == 0);
-      return Optional.empty();
-    } catch (LawBroken e) {
-      return Optional.of(new Simulate.Broken(seed, e, swarm.trace().toString()));
-    }
-  }
-
-  List<LoggedEvent> log() {
-    return swarm.log().log();
-  }
-
-  private void trouble() {
+  @Override
+  void trouble() {
     new Administrator(swarm).initialize(Release.CURRENT.format());
     hosts.joinManager();
     for (int more = chance.below(4); more > 0; more--) {
@@ -121,7 +93,8 @@ public final class CanaryStory {
   }
 
   /** A good release goes through canaries; one that finds no room for them goes without. */
-  private void peace() {
+  @Override
+  void peace() {
     hosts.makePeace();
     swarm.run(Duration.ofMinutes(1));
     labels = Map.of(CanaryPolicy.LABEL, "2");
@@ -181,9 +154,5 @@ public final class CanaryStory {
 
   private CommandResult give(ServiceCommand command) {
     return swarm.users().service(id, command, swarm.user()).toCompletableFuture().join();
-  }
-
-  SimulatedSwarm swarm() {
-    return swarm;
   }
 }

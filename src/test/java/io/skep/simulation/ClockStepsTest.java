@@ -44,12 +44,12 @@ final class ClockStepsTest {
 
   @Test
   void canariesWaitAsLongAsTheyShould() {
-    tell(CanaryStory::new, CanaryStory::swarm, story -> assertThat(story.run()).isEmpty());
+    tell(CanaryStory::new, story -> story.swarm, story -> assertThat(story.run()).isEmpty());
   }
 
   @Test
   void volumesAreDetachedAfterTheSameTime() {
-    tell(VolumeStory::new, VolumeStory::swarm, story -> assertThat(story.run()).isEmpty());
+    tell(VolumeStory::new, story -> story.swarm, story -> assertThat(story.run()).isEmpty());
   }
 
   @Test

@@ -34,13 +34,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 
 /**
  * Users move local volumes and change their services, while hosts and leaders fail. {@link
  * SimulatedDisks} has the laws of the copies.
  */
-public final class MoveStory {
+public final class MoveStory extends SeededStory {
   static final String ENDS = "in peace, a move ends unless it waits for a host that is away";
   static final String DRAINS = "in peace, a drain takes all data along, and their slots run again";
   private static final int ACTS = 15;
@@ -59,18 +58,13 @@ public final class MoveStory {
               "2m",
               new Mount("volume", "log", "/log", true, null, null, null, null, null, null)));
 
-  private final long seed;
-  private final SimulatedSwarm swarm;
   private final SimulatedDisks disks;
-  private final Chance chance;
   private final Hosts hosts;
   private final Map<String, Specs> services = new HashMap<>();
   private boolean strikes;
 
   MoveStory(long seed) {
-    this.seed = seed;
-    swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
-    chance = swarm.chance();
+    super(seed, new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS));
     disks = new SimulatedDisks(swarm);
     hosts = new Hosts(swarm);
     SimulatedMoves.equip(swarm, disks);
@@ -78,28 +72,8 @@ public final class MoveStory {
     new Administrator(swarm).initialize(Release.CURRENT.format());
   }
 
-  /** Whether one of the first seeds breaks this law. */
   public static boolean breaks(String law, long seeds) {
-    return LongStream.rangeClosed(1, seeds)
-        .mapToObj(seed -> new MoveStory(seed).run())
-        .flatMap(Optional::stream)
-        .anyMatch(broken -> broken.law().equals(law));
-  }
-
-  /** Tells the story, and returns the law that it breaks. */
-  Optional<Simulate.Broken> run() {
-    try {
-      trouble();
-      peace();
-      Replay.check(log(), swarm.view(), chance.below(8) == 0);
-      return Optional.empty();
-    } catch (LawBroken e) {
-      return Optional.of(new Simulate.Broken(seed, e, swarm.trace().toString()));
-    }
-  }
-
-  List<LoggedEvent> log() {
-    return swarm.log().log();
+    return breaks(law, seeds, MoveStory::new);
   }
 
   private void join() {
@@ -112,7 +86,8 @@ public final class MoveStory {
     swarm.nodes().forEach(disks::write);
   }
 
-  private void trouble() {
+  @Override
+  void trouble() {
     hosts.joinManager();
     for (Kind kind : KINDS) {
       Duration none = Duration.ZERO;
@@ -282,7 +257,8 @@ public final class MoveStory {
         .findAny();
   }
 
-  private void peace() {
+  @Override
+  void peace() {
     strikes = false;
     hosts.makePeace();
     swarm.nodes().forEach(node -> disks.fill(node.id(), false));

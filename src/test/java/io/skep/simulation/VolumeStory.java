@@ -23,14 +23,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Users change services with cluster volumes of each access mode, while hosts, leaders and the
  * driver fail. {@link SimulatedStorage} has the laws of the disks.
  */
-public final class VolumeStory {
+public final class VolumeStory extends SeededStory {
   static final String KEPT = "a slot keeps its volume of a group";
   static final String RUNS = "in peace, all tasks get their volumes, though one volume is stuck";
   static final String FREED = "volumes that nobody needs leave all nodes, and can be deleted";
@@ -48,47 +47,25 @@ public final class VolumeStory {
           new Kind("writer", 1, mount("feed", false)),
           new Kind("reader", 3, mount("feed", true)));
 
-  private final long seed;
   private final VolumeBench bench;
-  private final SimulatedSwarm swarm;
-  private final Chance chance;
   private final Hosts hosts;
   private final Map<String, VolumeSpec> specs = new TreeMap<>();
   private final Map<String, Specs> services = new HashMap<>();
   private final Map<Long, VolumeId> members = new HashMap<>();
 
   VolumeStory(long seed) {
-    this.seed = seed;
-    bench = new VolumeBench(seed, seed % 4 > 0);
-    swarm = bench.swarm;
-    chance = swarm.chance();
+    this(seed, new VolumeBench(seed, seed % 4 > 0));
+  }
+
+  private VolumeStory(long seed, VolumeBench bench) {
+    super(seed, bench.swarm);
+    this.bench = bench;
     hosts = new Hosts(swarm);
     swarm.listen(this::keepsItsMember);
   }
 
-  /** Whether one of the first seeds breaks this law. */
   public static boolean breaks(String law, long seeds) {
-    return LongStream.rangeClosed(1, seeds)
-        .mapToObj(seed -> new VolumeStory(seed).run())
-        .flatMap(Optional::stream)
-        .anyMatch(broken -> broken.law().equals(law));
-  }
-
-  /** Tells the story, and returns the law that it breaks. */
-  Optional<Simulate.Broken> run() {
-    try {
-      trouble();
-      peace();
-      clear();
-      Replay.check(log(), swarm.view(), chance.below(8) == 0);
-      return Optional.empty();
-    } catch (LawBroken e) {
-      return Optional.of(new Simulate.Broken(seed, e, swarm.trace().toString()));
-    }
-  }
-
-  List<LoggedEvent> log() {
-    return swarm.log().log();
+    return breaks(law, seeds, VolumeStory::new);
   }
 
   private void keepsItsMember(SwarmView before, SwarmView after, LoggedEvent logged) {
@@ -108,7 +85,8 @@ public final class VolumeStory {
     }
   }
 
-  private void trouble() {
+  @Override
+  void trouble() {
     hosts.joinManager();
     for (int more = 1 + chance.below(3); more > 0; more--) {
       hosts.join();
@@ -221,7 +199,8 @@ public final class VolumeStory {
     hold(law, lack.get().isEmpty(), lack.get());
   }
 
-  private void peace() {
+  @Override
+  void peace() {
     hosts.makePeace();
     hosts.resumePaused(); // Tasks there keep a shared volume, and no further one can join them.
     bench.storage.forgetMounts();
@@ -238,6 +217,7 @@ public final class VolumeStory {
       change(kind, it -> it.image(Images.GOOD).replicas(kind.most()).constraints().forced());
     }
     await(RUNS, () -> KINDS.stream().flatMap(kind -> unfinished(kind).stream()).findFirst());
+    clear();
   }
 
   private Optional<Object> unfinished(Kind kind) {
@@ -279,9 +259,5 @@ public final class VolumeStory {
         .keySet()
         .forEach(name -> bench.give(bench.id(name), new VolumeCommand.RemoveVolume(false)));
     await(FREED, () -> bench.volumes().names().keySet().stream().<Object>map(it -> it).findFirst());
-  }
-
-  SimulatedSwarm swarm() {
-    return swarm;
   }
 }
