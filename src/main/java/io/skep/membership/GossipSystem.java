@@ -67,7 +67,8 @@ final class GossipSystem {
             "pekko.remote.artery.advanced.outbound-restart-backoff",
             settings.heartbeat(),
             "pekko.remote.artery.advanced.handshake-retry-interval",
-            settings.heartbeat().dividedBy(2),
+            // Rounded up, because Pekko refuses 0 ms.
+            settings.heartbeat().plusMillis(1).dividedBy(2),
             "pekko.cluster.gossip-interval",
             settings.heartbeat(),
             "pekko.cluster.leader-actions-interval",

@@ -92,6 +92,18 @@ final class GossipTest {
   }
 
   @Test
+  void theShortestHeartbeatThatTheSettingsAllowStarts() {
+    Credentials own = pki.worker("w1");
+    Duration hour = Duration.ofHours(1);
+    GossipSettings shortest = new GossipSettings(Duration.ofMillis(1), hour, hour, hour);
+    GossipAddress address = new GossipAddress("127.0.0.1", FreePorts.next());
+    started.add(
+        Gossip.start(address, "127.0.0.1", new NodeId("w1"), own.context(_ -> true), shortest));
+    started.getFirst().becomeSeed();
+    awaitAll(started, "w1");
+  }
+
+  @Test
   void aNodeThatDiesIsUnreachableAndReachableWhenItIsBack() {
     Gossip m1 = start("m1");
     Gossip w1 = start("w1");
