@@ -60,7 +60,7 @@ final class AsOfTest extends ApiBench {
     assertThat(shown).hasSize(10);
     for (Map.Entry<Long, Map<String, String>> moment : shown.entrySet()) {
       for (Map.Entry<String, String> path : moment.getValue().entrySet()) {
-        RawClient.Answer then = ask("GET", path.getKey() + "?asOf=" + moment.getKey(), "");
+        RawClient.Answer then = facade.ask("GET", path.getKey() + "?asOf=" + moment.getKey(), "");
         assertThat(then.body())
             .as("%s after %d", path.getKey(), moment.getKey())
             .isEqualTo(path.getValue());
@@ -84,13 +84,13 @@ final class AsOfTest extends ApiBench {
                 Principal.system("retention"),
                 Cause.command("r", "retention")));
 
-    RawClient.Answer before = ask("GET", "/services?asOf=" + (horizon - 1), "");
+    RawClient.Answer before = facade.ask("GET", "/services?asOf=" + (horizon - 1), "");
     assertThat(before.status()).isEqualTo(410);
     assertThat(before.body())
         .contains("expected: event " + horizon + " of 2026-01-31T10:00:00Z, or later");
     for (long moment : List.copyOf(shown.keySet()).subList(2, 4)) {
       for (String path : READ) {
-        assertThat(ask("GET", path + "?asOf=" + moment, "").body())
+        assertThat(facade.ask("GET", path + "?asOf=" + moment, "").body())
             .as("%s after %d", path, moment)
             .isEqualTo(shown.get(moment).get(path));
       }
@@ -102,13 +102,13 @@ final class AsOfTest extends ApiBench {
     long index = world.manager().orElseThrow().view().current().index();
     Map<String, String> answers = new LinkedHashMap<>();
     for (String path : READ) {
-      answers.put(path, ask("GET", path, "").body());
+      answers.put(path, facade.ask("GET", path, "").body());
     }
     shown.put(index, answers);
   }
 
   private void change(String method, String target, String body) throws IOException {
-    assertThat(ask(method, target, body).status()).isBetween(200, 299);
+    assertThat(facade.ask(method, target, body).status()).isBetween(200, 299);
     remember();
   }
 
@@ -135,14 +135,8 @@ final class AsOfTest extends ApiBench {
       })
   void whatCannotBeAnsweredIsRefused(String method, String target, int status, String words)
       throws IOException {
-    RawClient.Answer answer = ask(method, target, "");
+    RawClient.Answer answer = facade.ask(method, target, "");
     assertThat(answer.body()).contains(words);
     assertThat(answer.status()).isEqualTo(status);
-  }
-
-  private RawClient.Answer ask(String method, String target, String body) throws IOException {
-    try (RawClient client = facade.client()) {
-      return client.ask(method, target, body);
-    }
   }
 }

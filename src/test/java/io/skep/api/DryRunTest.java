@@ -32,10 +32,6 @@ final class DryRunTest extends ApiBench {
   }
 
   private RawClient.Answer send(String request) throws IOException {
-    return client
-        .send(
-            "%s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(request, SERVICE.length(), SERVICE))
-        .answer("POST");
+    return client.ask(request.split(" ", 2)[0], request.split(" ", 2)[1], SERVICE);
   }
 }

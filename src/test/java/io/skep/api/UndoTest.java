@@ -152,7 +152,7 @@ final class UndoTest extends ApiBench {
   }
 
   private JsonNode lastOfShop() throws IOException {
-    return JSON.readTree(ask("GET", "/skep/v1/undo?stack=shop", "").body()).at("/stacks/0");
+    return JSON.readTree(facade.ask("GET", "/skep/v1/undo?stack=shop", "").body()).at("/stacks/0");
   }
 
   /** It went in a circle: the config stayed a conflict after it was created again. */
@@ -169,7 +169,7 @@ final class UndoTest extends ApiBench {
     change("DELETE", "/configs/c", "");
     change("DELETE", "/networks/n", "");
 
-    JsonNode plan = JSON.readTree(ask("GET", "/skep/v1/undo?stack=shop", "").body());
+    JsonNode plan = JSON.readTree(facade.ask("GET", "/skep/v1/undo?stack=shop", "").body());
     assertThat(plan.at("/stacks/0/requests")).hasSize(3);
     assertThat(plan.at("/conflicts/0").asText())
         .endsWith("docker config create --label com.docker.stack.namespace=shop c FILE");
@@ -216,7 +216,7 @@ final class UndoTest extends ApiBench {
 
   @Test
   void aRequestThatChangedNothingIsNotFound() throws IOException {
-    RawClient.Answer answer = ask("GET", "/skep/v1/undo?request=nosuch", "");
+    RawClient.Answer answer = facade.ask("GET", "/skep/v1/undo?request=nosuch", "");
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.body()).contains("request nosuch changed nothing, or does not exist");
   }
@@ -245,13 +245,13 @@ final class UndoTest extends ApiBench {
   }
 
   private JsonNode service(String name) throws IOException {
-    return JSON.readTree(ask("GET", "/services/" + name, "").body()).path("Spec");
+    return JSON.readTree(facade.ask("GET", "/services/" + name, "").body()).path("Spec");
   }
 
   /** Returns the id of the request. */
   private String change(String method, String target, String body) throws IOException {
     long before = view().index();
-    RawClient.Answer answer = ask(method, target, body);
+    RawClient.Answer answer = facade.ask(method, target, body);
     assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
     return world.manager().orElseThrow().history().after(before, 100).stream()
         .map(LoggedEvent::recorded)
@@ -265,7 +265,9 @@ final class UndoTest extends ApiBench {
 
   private JsonNode plan(String... requests) throws IOException {
     return JSON.readTree(
-        ask("GET", "/skep/v1/undo?request=" + String.join("&request=", requests), "").body());
+        facade
+            .ask("GET", "/skep/v1/undo?request=" + String.join("&request=", requests), "")
+            .body());
   }
 
   /** Does what the plan says, as the command does; returns the steps. */
@@ -277,7 +279,8 @@ final class UndoTest extends ApiBench {
     String renewed = "none";
     for (JsonNode step : plan.path("steps")) {
       String body = step.path("body").toString().replace(old, renewed);
-      RawClient.Answer answer = ask(step.path("method").asText(), step.path("path").asText(), body);
+      RawClient.Answer answer =
+          facade.ask(step.path("method").asText(), step.path("path").asText(), body);
       assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
       if (step.path("kind").asText().equals("network") && answer.status() == 201) {
         old = step.path("id").asText();
@@ -291,11 +294,5 @@ final class UndoTest extends ApiBench {
                   step.path("changed").asText()));
     }
     return steps;
-  }
-
-  private RawClient.Answer ask(String method, String target, String body) throws IOException {
-    try (RawClient client = facade.client()) {
-      return client.ask(method, target, body);
-    }
   }
 }

@@ -112,8 +112,6 @@ final class WhatIfRoutesTest extends ApiBench {
   }
 
   private RawClient.Answer post(String target, String body) throws IOException {
-    try (RawClient one = facade.client()) {
-      return one.ask("POST", target, body);
-    }
+    return facade.ask("POST", target, body);
   }
 }

@@ -52,6 +52,13 @@ public final class Facade implements AutoCloseable {
     return RawClient.connect(unix());
   }
 
+  /** Sends a request with a body of JSON on a connection of its own. */
+  public RawClient.Answer ask(String method, String target, String body) throws IOException {
+    try (RawClient client = client()) {
+      return client.ask(method, target, body);
+    }
+  }
+
   public ApiServer server() {
     return server;
   }
