@@ -118,7 +118,7 @@ final class WholeSwarmMigrationTest {
       assertThat(docker.ok("swarm", "ca")).isEqualTo(root);
       assertThat(docker.lines("network", "ls", "--format={{.Name}}"))
           .noneMatch(name -> name.startsWith("skep-migration"));
-      await()
+      await(swarm.engine("w1").ok("inspect", "-f", "{{json .NetworkSettings.Networks}}", "plain"))
           .until(
               () -> swarm.in("w1 plain", "wget -qO- db/rows | wc -l").out().strip(), "3"::equals);
     }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  */
 record PlainContainers(ApiClient api) {
   static final String TASK = "com.docker.swarm.task.id";
+  private static final String NETWORKS = "/NetworkSettings/Networks";
 
   /**
    * A container in a network of the swarm.
@@ -84,7 +85,7 @@ record PlainContainers(ApiClient api) {
     List<Attachment> attachments = new ArrayList<>();
     for (JsonNode container : all().toList()) {
       String id = container.path("Id").asText();
-      for (Map.Entry<String, JsonNode> each : networks(id).properties()) {
+      for (Map.Entry<String, JsonNode> each : inspect(id).at(NETWORKS).properties()) {
         if (!local.contains(each.getKey())) {
           ObjectNode endpoint = each.getValue().deepCopy();
           attachments.add(
@@ -99,14 +100,25 @@ record PlainContainers(ApiClient api) {
     return attachments;
   }
 
-  private JsonNode networks(String container) {
-    return api.get("/containers/" + container + "/json").at("/NetworkSettings/Networks");
+  private JsonNode inspect(String container) {
+    return api.get("/containers/" + container + "/json");
+  }
+
+  /**
+   * A running container is connected only if it has an endpoint, because the engine also lists a
+   * network to which it has failed to connect the container.
+   */
+  static boolean isConnected(JsonNode container, String network) {
+    JsonNode entry = container.at(NETWORKS).path(network);
+    return container.at("/State/Status").asText().matches("running|paused")
+        ? !entry.path("EndpointID").asText().isEmpty()
+        : !entry.isMissingNode();
   }
 
   /** Takes stopped containers out of their networks, as leaving does only for those that run. */
   void detachStopped(List<Attachment> attachments) {
     for (Attachment each : attachments) {
-      JsonNode container = api.get("/containers/" + each.container() + "/json");
+      JsonNode container = inspect(each.container());
       if (!container.at("/State/Running").asBoolean()) {
         try {
           api.post(path(each, "disconnect"), request(each).put("Force", true));
@@ -123,7 +135,8 @@ record PlainContainers(ApiClient api) {
     List<String> lacking = new ArrayList<>();
     for (Attachment each : attachments) {
       try {
-        if (present.contains(each.container()) && !networks(each.container()).has(each.network())) {
+        if (present.contains(each.container())
+            && !isConnected(inspect(each.container()), each.network())) {
           connect(each);
         }
       } catch (CommandFailed e) {
@@ -143,7 +156,7 @@ record PlainContainers(ApiClient api) {
     List<String> failures = new ArrayList<>();
     for (String id : attachments.stream().map(Attachment::container).distinct().toList()) {
       try {
-        JsonNode container = api.get("/containers/" + id + "/json");
+        JsonNode container = inspect(id);
         if (!container.at("/State/Running").asBoolean()
             && !container.at("/State/Error").asText().isEmpty()
             && container
