@@ -332,7 +332,7 @@ final class ArchiveTest {
     first.skep("api", "DELETE", "/secrets/s").orThrow();
     swarms.revise("web", 120);
     swarms.churn(4_000);
-    long archived = awaitArchived(second, 7_000);
+    long archived = swarms.churnUntilArchived(second, 7_000);
 
     LocalDaemon back = swarms.start("away", often);
     LocalDaemon fresh = swarms.start("fresh", often);
@@ -358,7 +358,7 @@ final class ArchiveTest {
         Stream.of(fresh, back, second, first).filter(each -> !each.equals(lost)).toList();
     long before = swarms.leader().swarm().history().archived();
     swarms.revise("web", 1);
-    swarms.churn(400);
+    swarms.churnUntilArchived(left.getFirst(), before + 1);
     left.forEach(manager -> awaitArchived(manager, before + 1));
     assertThat(swarms.offline("verify", "--against", file("monday")).orThrow())
         .contains("pieces of the archive");

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -136,6 +137,16 @@ final class ArchivedSwarms implements AutoCloseable {
     return await()
         .ignoreExceptions()
         .until(() -> manager.swarm().history().archived(), archived -> archived >= index);
+  }
+
+  /** Writes on meanwhile, as a store that is flushed often knows its size only to a megabyte. */
+  long churnUntilArchived(LocalDaemon manager, long index) {
+    Callable<Long> step =
+        () -> {
+          churn(AT_ONCE);
+          return manager.swarm().history().archived();
+        };
+    return await().until(step, archived -> archived >= index);
   }
 
   /** Runs a command on the archive, without a daemon. */
