@@ -57,9 +57,8 @@ final class WholeSwarmMigrationTest {
       await().until(() -> swarm.slots("kv").size() == 3 && swarm.slots("cold").size() == 1);
       docker.ok(
           "service", "update", "-d", "--replicas=0", "--constraint-rm=node.hostname==m2", "cold");
-      swarm
-          .engine("w1")
-          .ok("run", "-d", "--init", "--name=plain", "--network=back", "busybox", "sleep", "9999");
+      String plain = "run -d --init --restart=always --name=plain --network=back busybox sleep 1d";
+      swarm.engine("w1").ok(plain.split(" ", -1));
       List<String> slots = swarm.slots("kv");
       String settings = settings(docker);
       String nodes = nodes(docker);
