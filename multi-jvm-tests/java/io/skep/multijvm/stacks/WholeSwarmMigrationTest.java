@@ -57,8 +57,8 @@ final class WholeSwarmMigrationTest {
       await().until(() -> swarm.slots("kv").size() == 3 && swarm.slots("cold").size() == 1);
       docker.ok(
           "service", "update", "-d", "--replicas=0", "--constraint-rm=node.hostname==m2", "cold");
-      String plain = "run -d --init --restart=always --name=plain --network=back busybox sleep 1d";
-      swarm.engine("w1").ok(plain.split(" ", -1));
+      String plain = "--init --restart=always --name=plain --network=back --network-alias=helper";
+      swarm.engine("w1").ok(("run -d " + plain + " busybox sleep 1d").split(" ", -1));
       List<String> slots = swarm.slots("kv");
       String settings = settings(docker);
       String nodes = nodes(docker);
@@ -117,7 +117,10 @@ final class WholeSwarmMigrationTest {
       assertThat(docker.ok("swarm", "ca")).isEqualTo(root);
       assertThat(docker.lines("network", "ls", "--format={{.Name}}"))
           .noneMatch(name -> name.startsWith("skep-migration"));
-      await(swarm.engine("w1").ok("inspect", "-f", "{{json .NetworkSettings.Networks}}", "plain"))
+      String networks =
+          swarm.engine("w1").ok("inspect", "-f", "{{json .NetworkSettings.Networks}}", "plain");
+      assertThat(networks).contains("\"helper\"").doesNotContain("io.skep", "docker_gwbridge");
+      await(networks)
           .until(
               () -> swarm.in("w1 plain", "wget -qO- db/rows | wc -l").out().strip(), "3"::equals);
     }

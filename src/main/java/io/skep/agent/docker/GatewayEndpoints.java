@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.EndpointOptions;
 import io.skep.model.UrlText;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ final class GatewayEndpoints {
   private ObjectNode endpoint(String device, int priority) {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     masks.put(endpoint);
-    ObjectNode options = endpoint.putObject("DriverOpts").put(TaskLabels.GATEWAY_ENDPOINT, "true");
+    ObjectNode options = endpoint.putObject("DriverOpts").put(EndpointOptions.GATEWAY, "true");
     if (networks.isRecent()) {
       endpoint.put("GwPriority", priority);
       options.put("com.docker.network.endpoint.ifname", device);
@@ -116,7 +117,7 @@ final class GatewayEndpoints {
 
   /** Whether an endpoint that the engine describes is one of these. */
   static boolean isOne(JsonNode endpoint) {
-    return endpoint.path("DriverOpts").has(TaskLabels.GATEWAY_ENDPOINT);
+    return endpoint.path("DriverOpts").has(EndpointOptions.GATEWAY);
   }
 
   /** See {@link io.skep.agent.engine.NetworkEngine#beforeStart}. */

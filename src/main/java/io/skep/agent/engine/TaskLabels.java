@@ -46,12 +46,6 @@ public final class TaskLabels {
   /** On a gateway network that stands for one that the engine had: the settings of that one. */
   public static final String NETWORK_ORIGINAL = "io.skep.network.original";
 
-  /** Among the driver options of an endpoint: the node has added it as the container's way out. */
-  public static final String GATEWAY_ENDPOINT = "io.skep.gateway";
-
-  /** Among the driver options of a plain container's endpoint in an overlay: its aliases. */
-  public static final String ENDPOINT_ALIASES = "io.skep.aliases";
-
   /** On a container in overlay networks: the address at which it asks the node for names. */
   public static final String RESOLVER = "io.skep.resolver";
 

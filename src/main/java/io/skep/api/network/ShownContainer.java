@@ -7,14 +7,11 @@ import io.skep.agent.engine.NodeResolver;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.proxy.LocalNetworks.Made;
+import io.skep.model.EndpointOptions;
 import io.skep.model.spec.validation.StrictFields;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Turns the engine's description of a container into what Docker Swarm would show: the swarm's ids
@@ -30,11 +27,8 @@ final class ShownContainer {
   static void keepAliases(ObjectNode endpoint, List<String> aliases) {
     endpoint.remove("Aliases");
     if (!aliases.isEmpty()) {
-      String joined =
-          aliases.stream()
-              .map(alias -> URLEncoder.encode(alias, StandardCharsets.UTF_8))
-              .collect(Collectors.joining(","));
-      endpoint.withObjectProperty("DriverOpts").put(TaskLabels.ENDPOINT_ALIASES, joined);
+      String joined = EndpointOptions.joinAliases(aliases);
+      endpoint.withObjectProperty("DriverOpts").put(EndpointOptions.ALIASES, joined);
     }
   }
 
@@ -78,11 +72,9 @@ final class ShownContainer {
 
   private static void showAliases(ObjectNode endpoint) {
     if (endpoint.get("DriverOpts") instanceof ObjectNode options
-        && options.has(TaskLabels.ENDPOINT_ALIASES)) {
+        && options.has(EndpointOptions.ALIASES)) {
       List<String> aliases =
-          Stream.of(options.remove(TaskLabels.ENDPOINT_ALIASES).asText().split(","))
-              .map(alias -> URLDecoder.decode(alias, StandardCharsets.UTF_8))
-              .toList();
+          EndpointOptions.splitAliases(options.remove(EndpointOptions.ALIASES).asText());
       if (options.isEmpty()) {
         endpoint.putNull("DriverOpts");
       }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.model.EndpointOptions;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import io.skep.model.socket.LoneEngine;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -33,7 +35,18 @@ record PlainContainers(ApiClient api) {
    *
    * @param endpoint its aliases, fixed addresses and options there
    */
-  record Attachment(String container, String name, String network, JsonNode endpoint) {}
+  record Attachment(String container, String name, String network, JsonNode endpoint) {
+    /** Returns the endpoint as its user asked for it; none if Skep has added it. */
+    Optional<ObjectNode> wanted() {
+      ObjectNode wanted = endpoint.deepCopy();
+      if (wanted.get("DriverOpts") instanceof ObjectNode options
+          && options.has(EndpointOptions.ALIASES)) {
+        String aliases = options.remove(EndpointOptions.ALIASES).asText();
+        EndpointOptions.splitAliases(aliases).forEach(wanted.putArray("Aliases")::add);
+      }
+      return Optional.of(wanted).filter(it -> !it.path("DriverOpts").has(EndpointOptions.GATEWAY));
+    }
+  }
 
   private Stream<JsonNode> all() {
     return api.get("/containers/json?all=1")
@@ -137,7 +150,7 @@ record PlainContainers(ApiClient api) {
       try {
         if (present.contains(each.container())
             && !isConnected(inspect(each.container()), each.network())) {
-          connect(each);
+          each.wanted().ifPresent(endpoint -> connect(each, endpoint));
         }
       } catch (CommandFailed e) {
         lacking.add(
@@ -175,8 +188,7 @@ record PlainContainers(ApiClient api) {
   }
 
   /** The engine shows a chosen address like a fixed one, and a task may have got it meanwhile. */
-  private void connect(Attachment attachment) {
-    ObjectNode endpoint = attachment.endpoint().deepCopy();
+  private void connect(Attachment attachment, ObjectNode endpoint) {
     String path = path(attachment, "connect");
     try {
       api.post(path, request(attachment).set("EndpointConfig", endpoint));

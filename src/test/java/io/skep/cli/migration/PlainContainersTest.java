@@ -3,6 +3,8 @@ package io.skep.cli.migration;
 import static io.skep.testbed.LocalDaemon.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.cli.migration.PlainContainers.Attachment;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,5 +18,19 @@ final class PlainContainersTest {
     var container = json(text.replace('\'', '"'));
     assertThat(PlainContainers.isConnected(container, "back")).isEqualTo(isConnected);
     assertThat(PlainContainers.isConnected(container, "other")).isFalse();
+  }
+
+  @Test
+  void anEndpointReturnsWithItsAliasesAndWithoutSkepsNotes() {
+    assertThat(attached("{'DriverOpts':{'io.skep.aliases':'a,b%2Cc','own':'1'}}").wanted())
+        .hasValueSatisfying(
+            it ->
+                assertThat(it)
+                    .hasToString("{\"DriverOpts\":{\"own\":\"1\"},\"Aliases\":[\"a\",\"b,c\"]}"));
+    assertThat(attached("{'DriverOpts':{'io.skep.gateway':'true'}}").wanted()).isEmpty();
+  }
+
+  private static Attachment attached(String endpoint) {
+    return new Attachment("b37d", "plain", "back", json(endpoint.replace('\'', '"')));
   }
 }
