@@ -18,6 +18,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AssignedTask;
 import io.skep.testbed.Advice;
+import io.skep.testdata.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,23 +161,7 @@ final class OneWriterTest extends AgentBench {
   void aUsersContainerWithTheLabelsOfATaskIsNeitherAwaitedNorStopped() {
     AssignedTask committed = like("old", db.serviceId(), "all", 1, other);
     ContainerRequest its = ContainerRequest.of(committed, Tasks.container(committed), List.of());
-    engine.start(
-        engine.create(
-            new ContainerRequest(
-                "debug",
-                its.labels(),
-                its.spec(),
-                null,
-                List.of(),
-                null,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                false,
-                List.of(),
-                its.publishing(),
-                its.devices())));
+    engine.start(engine.create(Requests.container("debug", its.labels(), its.spec())));
     try (TestDispatcher dispatcher = dispatcher().open(db)) {
       dispatcher.until(db, RUNNING);
       assertThat(engine.containers()).hasSize(2).allMatch(each -> each.phase() == Phase.RUNNING);

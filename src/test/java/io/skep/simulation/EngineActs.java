@@ -1,16 +1,14 @@
 package io.skep.simulation;
 
 import io.skep.agent.data.VolumeGate;
-import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerView;
 import io.skep.model.ServiceId;
-import io.skep.model.address.PublishLabels;
 import io.skep.model.data.Program;
 import io.skep.model.data.SparedVolumes;
 import io.skep.model.data.VolumeWriter;
-import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.state.LocalData;
+import io.skep.testdata.Requests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -94,25 +92,7 @@ record EngineActs(SimulatedSwarm swarm, DataLedger ledger, Set<String> wasRemove
           && host.expected.stream().anyMatch(it -> it.name().equals("shop_data"))
           && (!throughSkep || host.gate.beforeStart(request).isEmpty())) {
         host.remove(name);
-        host.node
-            .engine()
-            .create(
-                new ContainerRequest(
-                    name,
-                    labels,
-                    spec,
-                    null,
-                    List.of(),
-                    null,
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    false,
-                    List.of(),
-                    PublishLabels.of(Map.of()),
-                    DeviceLabel.NONE,
-                    Map.of()));
+        host.node.engine().create(Requests.container(name, labels, spec));
         host.node.engine().start(name);
       }
     } catch (IOException e) {

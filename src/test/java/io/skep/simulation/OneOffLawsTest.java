@@ -17,6 +17,7 @@ import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.oneoff.OneOffPlanner;
 import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.orchestrator.oneoff.RunRequest;
+import io.skep.testdata.Requests;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,20 +121,7 @@ final class OneOffLawsTest {
 
   private Decision<TaskCreated> decide(
       ServiceId service, @Nullable Long slot, @Nullable NodeId node) {
-    RunRequest run =
-        new RunRequest(
-            List.of("sh"),
-            List.of(),
-            "",
-            "",
-            List.of(),
-            slot,
-            "",
-            false,
-            false,
-            false,
-            false,
-            false);
+    RunRequest run = Requests.shell(slot, false);
     return OneOffs.create(swarm.view(), service, new TaskId("task" + ++count), run, node);
   }
 

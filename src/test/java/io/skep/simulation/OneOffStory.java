@@ -18,6 +18,7 @@ import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.testdata.Requests;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -100,20 +101,7 @@ final class OneOffStory {
   private void ask() {
     TaskId id = new TaskId(swarm.newId());
     boolean detach = chance.below(4) == 0;
-    RunRequest run =
-        new RunRequest(
-            List.of("sh"),
-            List.of(),
-            "",
-            "",
-            List.of(),
-            null,
-            "",
-            false,
-            false,
-            detach,
-            false,
-            false);
+    RunRequest run = Requests.shell(null, detach);
     if (OneOffs.create(swarm.view(), chance.oneOf(List.copyOf(services)), id, run, null)
         instanceof Decision.Accepted<TaskCreated>(var events)) {
       present.add(id);

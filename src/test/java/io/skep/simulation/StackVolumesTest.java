@@ -21,6 +21,7 @@ import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
 import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.orchestrator.oneoff.RunRequest;
+import io.skep.testdata.Requests;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -256,20 +257,7 @@ final class StackVolumesTest {
     bench.edit("db", spec -> spec.withMode(Specs.replicated("", 0).mode()));
     bench.swarm.run(Duration.ofSeconds(30));
     TaskId command = new TaskId(bench.swarm.newId());
-    RunRequest run =
-        new RunRequest(
-            List.of("sh"),
-            List.of(),
-            "",
-            "",
-            List.of(),
-            null,
-            "",
-            false,
-            false,
-            true,
-            false,
-            false);
+    RunRequest run = Requests.shell(null, true);
     var created =
         (Decision.Accepted<TaskCreated>)
             OneOffs.create(bench.swarm.view(), bench.id("db"), command, run, null);

@@ -2,7 +2,6 @@ package io.skep.agent.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.InMemoryEngine;
@@ -10,12 +9,11 @@ import io.skep.agent.memory.Program;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.model.address.PublishLabels;
-import io.skep.model.spec.DeviceLabel;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.VolumeHandle;
 import io.skep.simulation.Specs;
+import io.skep.testdata.Requests;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -34,21 +32,10 @@ final class VolumeUsersTest {
 
   private String create(String task, String node, String volumes) {
     return engine.create(
-        new ContainerRequest(
+        Requests.container(
             task,
             Map.of(TaskLabels.TASK_ID, task, TaskLabels.NODE_ID, node, TaskLabels.VOLUMES, volumes),
-            Specs.replicated("db", 1).image("db").build().taskTemplate().containerSpec(),
-            null,
-            List.of(),
-            null,
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            false,
-            List.of(),
-            PublishLabels.NONE,
-            DeviceLabel.NONE));
+            Specs.replicated("db", 1).image("db").build().taskTemplate().containerSpec()));
   }
 
   private Optional<AgentAnswer> ask(NodeId holder, Predicate<TaskId> concerned) {
