@@ -7,6 +7,7 @@ import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
 import io.skep.model.NodeId;
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.TestSettings;
 import io.skep.testdata.TestPki;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Gossip between the nodes of a swarm, on loopback with real certificates. */
 @Tag("integration")
 final class GossipTest {
-  private static final GossipSettings SETTINGS =
+  private final GossipSettings settings =
       new GossipSettings(
           Duration.ofMillis(500),
-          Duration.ofSeconds(2),
+          TestSettings.of().membership().gossip().pause(),
           Duration.ofSeconds(3),
           Duration.ofHours(1));
 
@@ -66,7 +67,7 @@ final class GossipTest {
             "127.0.0.1",
             credentials.identity().node(),
             credentials.guardedContext(this::allowed),
-            SETTINGS);
+            settings);
     started.add(gossip);
     return gossip;
   }
