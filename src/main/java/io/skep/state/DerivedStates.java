@@ -1,7 +1,6 @@
 package io.skep.state;
 
 import io.skep.entity.retention.DerivedState;
-import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.ServiceId;
 import io.skep.model.address.ServiceAddresses;
@@ -128,9 +127,7 @@ public final class DerivedStates {
   private static VolumeRecords records(SwarmView view, DerivedState derived) {
     List<VolumeRecord> recorded = derived.volumes();
     if (recorded == null) {
-      return view.allows(Feature.VOLUME_RECORDS)
-          ? VolumeRecords.NONE
-          : view.shared().localVolumes().completedFrom(homes(view, derived));
+      return view.shared().localVolumes().completedFrom(homes(view, derived));
     }
     VolumeRecords records = VolumeRecords.NONE;
     for (VolumeRecord record : recorded) {

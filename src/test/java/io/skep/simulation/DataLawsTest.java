@@ -41,6 +41,8 @@ import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.move.DataGroup;
 import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import io.skep.testdata.RemovedHistory;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
 import java.time.Duration;
@@ -170,6 +172,22 @@ final class DataLawsTest extends LawBench {
     }
     assertThat(error()).isEqualTo("waiting for the previous task to stop on n1");
     runsOn(home);
+  }
+
+  /** Before format 5, such a task leaves a home and no record. */
+  @Test
+  void theRetentionAddsNoRecordForATaskThatStartedAfterItsServiceWasRemoved() {
+    db = swarm.create(DB.mounting(DATA));
+    while (swarm.tasks(db).stream().noneMatch(task -> task.state() == TaskState.STARTING)) {
+      assertThat(swarm.step()).isTrue();
+    }
+    swarm.remove(db);
+    swarm.agents().step();
+    swarm.settle(LONG);
+    assertThat(swarm.view().shared().homes().of("db")).isNotEmpty();
+    var log = swarm.commands().log();
+    assertThat(SwarmView.empty().applyAll(RemovedHistory.of(log, log.size())))
+        .isEqualTo(swarm.view());
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastPorts the port that was assigned last, by protocol
  * @param homes where slots have their volumes; null in events of earlier versions
  * @param clockOffset that of the clock by which the times of restarts are given
- * @param volumes the records of local volumes; null if there are none, and in earlier versions
+ * @param volumes the records of local volumes; null in events of earlier versions
  */
 public record DerivedState(
     List<Restarts> restarts,
@@ -36,7 +36,7 @@ public record DerivedState(
     Map<String, Long> lastPorts,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long clockOffset,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<VolumeRecord> volumes) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<VolumeRecord> volumes) {
   /** Copies the lists and maps. */
   public DerivedState {
     restarts = List.copyOf(restarts);
@@ -45,7 +45,7 @@ public record DerivedState(
     services = Map.copyOf(services);
     lastPorts = Map.copyOf(lastPorts);
     homes = Immutable.list(homes);
-    volumes = volumes == null || volumes.isEmpty() ? null : List.copyOf(volumes);
+    volumes = Immutable.list(volumes);
   }
 
   /** The local volumes of one slot of the service with this name. */
