@@ -91,8 +91,8 @@ final class CanaryOutcome {
   }
 
   /**
-   * Returns what to add to the message of a completed rollback. Taking canaries back is over before
-   * a waiting client looks again, so the reason has to stay.
+   * Returns what to add to the message of a completed rollback. Taking canaries back is soon over,
+   * so the reason has to stay.
    */
   static String epilogue(@Nullable UpdateStatus rollback) {
     String message = rollback == null ? null : rollback.message();

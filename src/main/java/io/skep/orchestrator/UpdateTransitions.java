@@ -10,6 +10,7 @@ import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.RollbackLogin;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ record UpdateTransitions(
     @Nullable UpdateStatus status,
     UpdateConfig config,
     UpdateTimeout limit) {
+  /**
+   * How long a rollback lasts, also one that replaces no task. A {@code docker service update} that
+   * finds the old tasks running reports a rollback only if it sees {@code rollback_started}.
+   */
+  private static final Duration MIN_ROLLBACK_TIME = Duration.ofSeconds(2);
 
   boolean isState(UpdateState state) {
     return status != null && state.is(status.state());
@@ -73,7 +79,11 @@ record UpdateTransitions(
    * Completes the update after the monitoring time. All slots are up to date or given up by now.
    */
   void complete(List<SlotTask> made) {
-    Instant until = Instant.MIN;
+    boolean back = isState(UpdateState.ROLLBACK_STARTED);
+    // ClockShift does not move a service's updatedAt, so a time in the future delays nothing.
+    Instant began = service.service().updatedAt();
+    Instant until =
+        back && !began.isAfter(service.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
     for (SlotTask task : made) {
       Instant up = limit.isOver(task) ? limit.end(task).orElse(null) : UpdateParallelism.upAt(task);
       if (up == null) {
@@ -85,7 +95,6 @@ record UpdateTransitions(
     if (!service.hasCome(until)) {
       return;
     }
-    boolean back = isState(UpdateState.ROLLBACK_STARTED);
     set(
         new UpdateStatus(
             back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,

@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent.TaskCreated;
@@ -37,8 +38,15 @@ final class ServicePlanLaws {
     Set<List<Object>> filled = new HashSet<>();
     for (PlannedCommand plannedCommand : plan.orders()) {
       switch (plannedCommand) {
-        case PlannedCommand.ToService to ->
-            Laws.hold("a plan is for its own service alone", to.id().equals(id), id, to);
+        case PlannedCommand.ToService to -> {
+          Laws.hold("a plan is for its own service alone", to.id().equals(id), id, to);
+          if (to.command() instanceof SetUpdateStatus set
+              && "rollback_completed".equals(set.status().state())) {
+            Instant began = Objects.requireNonNull(view.services().get(id)).value().updatedAt();
+            boolean wasSeen = now.isBefore(began) || !now.isBefore(began.plusSeconds(2));
+            Laws.hold("a rollback lasts until a waiting client has seen it", wasSeen, id, began);
+          }
+        }
         case PlannedCommand.ToTask(TaskId task, TaskCommand.CreateTask create, long cause) -> {
           Laws.hold(
               "a plan is for its own service alone",
