@@ -107,6 +107,15 @@ abstract class SessionBench {
     return worker;
   }
 
+  Worker readyWorkerOfNewLeader(Manager m1) {
+    Worker w1 = worker("w1");
+    m1.lead(1);
+    m1.where(led(1, m1, m1));
+    w1.know(led(0, null, m1));
+    awaitState(W1, NodeState.READY);
+    return w1;
+  }
+
   static Frame.Managers led(long term, @Nullable Manager leader, Manager... all) {
     return new Frame.Managers(
         term,

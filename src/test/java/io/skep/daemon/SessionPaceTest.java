@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.daemon.manager.SessionPeers.Manager;
 import io.skep.daemon.manager.SessionPeers.Worker;
 import io.skep.entity.node.NodeCommand;
-import io.skep.entity.node.NodeState;
 import io.skep.model.NodeId;
 import io.skep.protocol.Frame;
 import io.skep.testbed.RealTimeouts;
@@ -24,11 +23,7 @@ final class SessionPaceTest extends SessionBench {
   @Test
   void heartbeatsFollowTheSizeOfTheSwarmWithoutLossOfTheSession() {
     Manager m1 = manager("m1");
-    Worker w1 = worker("w1");
-    m1.lead(1);
-    m1.where(led(1, m1, m1));
-    w1.know(led(0, null, m1));
-    awaitState(W1, NodeState.READY);
+    Worker w1 = readyWorkerOfNewLeader(m1);
     List<Frame.Managers> heard = List.copyOf(w1.heard);
     List<NodeId> others = IntStream.range(0, 200).mapToObj(i -> new NodeId("other" + i)).toList();
 

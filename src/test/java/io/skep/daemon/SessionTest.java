@@ -27,11 +27,7 @@ final class SessionTest extends SessionBench {
   @Test
   void anAgentRegistersRunsItsTasksAndHearsItsRole() {
     Manager m1 = manager("m1");
-    Worker w1 = worker("w1");
-    m1.lead(1);
-    m1.where(led(1, m1, m1));
-    w1.know(led(0, null, m1));
-    awaitState(W1, NodeState.READY);
+    Worker w1 = readyWorkerOfNewLeader(m1);
     create("web");
     awaitRunning();
     assertThat(w1.heard).contains(led(1, m1, m1));
@@ -44,11 +40,7 @@ final class SessionTest extends SessionBench {
   @Test
   void anAgentHearsItsRoleAgainWhenTheSwarmHasChanged() {
     Manager m1 = manager("m1");
-    Worker w1 = worker("w1");
-    m1.lead(1);
-    m1.where(led(1, m1, m1));
-    w1.know(led(0, null, m1));
-    awaitState(W1, NodeState.READY);
+    Worker w1 = readyWorkerOfNewLeader(m1);
     await().until(() -> w1.roles.equals(List.of("worker")));
     SwarmSpec spec = live.current().cluster().value().spec();
     commands.cluster(new UpdateSwarm(spec, 1, null, null, null, null), user());
@@ -59,11 +51,7 @@ final class SessionTest extends SessionBench {
   @Test
   void everyNodeHearsWhoseClockIsWrong() {
     Manager m1 = manager("m1");
-    Worker w1 = worker("w1");
-    m1.lead(1);
-    m1.where(led(1, m1, m1));
-    w1.know(led(0, null, m1));
-    awaitState(W1, NodeState.READY);
+    Worker w1 = readyWorkerOfNewLeader(m1);
     List<Frame.Clock> apart = List.of(new Frame.Clock(W1, "w1", 12));
     m1.gate.tell(new SessionServer.Clocks(new Frame.Clocks(apart)));
     await().until(() -> w1.clocks.equals(List.of(apart)));
@@ -202,11 +190,7 @@ final class SessionTest extends SessionBench {
   @Test
   void aRemovedNodeLosesItsSession() {
     Manager m1 = manager("m1");
-    Worker w1 = worker("w1");
-    m1.lead(1);
-    m1.where(led(1, m1, m1));
-    w1.know(led(0, null, m1));
-    awaitState(W1, NodeState.READY);
+    Worker w1 = readyWorkerOfNewLeader(m1);
     commands.node(W1, new NodeCommand.RemoveNode(true), user());
     await().until(() -> w1.heard.stream().anyMatch(each -> each.managers().isEmpty()));
   }
