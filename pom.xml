@@ -21,26 +21,28 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
-    <pekko.http.version>1.3.0</pekko.http.version>
-    <jackson.version>2.21.9</jackson.version>
+    <pekko.http.version>1.4.2</pekko.http.version>
+    <jackson.version>2.23.1</jackson.version>
     <ratis.version>3.3.0</ratis.version>
     <docker.java.version>3.7.1</docker.java.version>
     <picocli.version>4.7.7</picocli.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
-    <grpc.version>1.85.1</grpc.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <grpc.version>1.86.0</grpc.version>
     <jagged.version>1.0.0</jagged.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <error.prone.version>2.50.0</error.prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <error.prone.version>2.54.0</error.prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jmh.version>1.37</jmh.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
+    <!-- 1.37 fails under Spotless, and 2.0 has another style, which rewrites a thousand files. -->
     <google.java.format.version>1.36.1</google.java.format.version>
     <!-- Checks of taste, not of fault: bytes travel as arrays in records at the store's edge; nested
-         messages share short names on purpose; our Javadoc has its own rules. -->
-    <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF</error.prone.off>
+         messages share short names on purpose; our Javadoc has its own rules; a method may return
+         List.of() on one path and a new list on another. -->
+    <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:RefactorSwitch:OFF</error.prone.off>
     <!-- The files that Error Prone and NullAway leave out. -->
     <error.prone.skip>.*/generated-test-sources/.*</error.prone.skip>
     <!-- Tags left out of a run, for example -DexcludedGroups=engine,exhaustive. -->
@@ -65,13 +67,6 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-bom_${scala.binary}</artifactId>
         <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-bom_${scala.binary}</artifactId>
-        <version>${pekko.http.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -133,7 +128,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-pcollections</artifactId>
-      <version>2.21.4</version>
+      <version>2.22.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -146,6 +141,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>
+      <version>${pekko.http.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -176,12 +172,12 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>4.36.2</version>
+      <version>4.37.1</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>11.8.1</version>
+      <version>11.14.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -252,7 +248,7 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
-      <version>11.38.2</version>
+      <version>11.39.1</version>
     </dependency>
     <dependency>
       <groupId>com.cronutils</groupId>
@@ -312,13 +308,13 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.38</version>
+      <version>1.6.10</version>
     </dependency>
     <dependency>
       <!-- Annotations in docker-java's class files, without which javac warns. -->
       <groupId>org.immutables</groupId>
       <artifactId>value-annotations</artifactId>
-      <version>2.10.1</version>
+      <version>2.12.3</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -351,23 +347,15 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
-      <version>2.0.8</version>
+      <version>3.0.9</version>
       <scope>test</scope>
       <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.dataformat</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>*</artifactId>
@@ -377,7 +365,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.5.0</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -413,13 +401,13 @@
       <!-- The runner by which JUnit counts the laws of Pekko's persistence contract. -->
       <groupId>org.scalatestplus</groupId>
       <artifactId>junit-4-13_${scala.binary}</artifactId>
-      <version>3.2.19.0</version>
+      <version>3.2.19.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.52.0</version>
+      <version>4.55.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -477,12 +465,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>further-test-sources</id>
@@ -502,7 +490,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -533,7 +521,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=${skep.test.jit} -XX:+UseSerialGC -Xmn128m -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${skep.test.tmpdir} -Dpekko.test.timefactor=5</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
@@ -578,7 +566,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>libraries-beside-the-jar</id>
@@ -597,7 +585,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <!-- The JVM keeps no class of a signed jar in a start-up cache, and checks each as it
@@ -627,7 +615,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <archive>
             <manifest>
@@ -651,7 +639,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>

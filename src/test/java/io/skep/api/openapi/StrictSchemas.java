@@ -2,6 +2,7 @@ package io.skep.api.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -38,7 +39,7 @@ final class StrictSchemas {
     return loaded
         .computeIfAbsent(
             pointer, first -> registry.getSchema(SchemaLocation.of(NAME + "#" + first)))
-        .validate(value)
+        .validate(value.toString(), InputFormat.JSON)
         .stream()
         .map(Object::toString)
         .toList();
