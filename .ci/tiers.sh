@@ -108,7 +108,6 @@ install_for_tier() {
   if [ "$tier" = fast ] || [ "$tier" = checks ]; then want_build; else want_tests; fi
   if is_root; then
     want shellcheck shellcheck
-    want npm npm
     if [ "$tier" != fast ] && [ "$tier" != checks ]; then
       want_apt_repository
       want rclone rclone

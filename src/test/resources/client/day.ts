@@ -2,7 +2,7 @@
 // field that it reads or sends is known to the compiler from that document.
 import assert from "node:assert/strict";
 import type { components } from "./schema.js";
-import { connect, messages, ok } from "./skep.js";
+import { connect, messages, ok } from "./skep.ts";
 
 type Schemas = components["schemas"];
 type Event = Schemas["Event"];

@@ -36,7 +36,9 @@ final class GeneratedClientTest {
         Files.copy(file, BUILD.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     }
-    run(Map.of(), "npm install --prefer-offline --no-audit --no-fund --ignore-scripts");
+    run(
+        Map.of(),
+        "npm install --engine-strict --prefer-offline --no-audit --no-fund --ignore-scripts");
   }
 
   @Test
@@ -68,7 +70,7 @@ final class GeneratedClientTest {
               "SKEP_TOKEN", issued.path("token").asText(),
               "NODE_EXTRA_CA_CERTS", ca.toString());
 
-      assertThat(run(environment, "node day.js").lines()).endsWith("removeWithApproval");
+      assertThat(run(environment, "node day.ts").lines()).endsWith("removeWithApproval");
     }
   }
 
