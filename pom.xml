@@ -445,19 +445,24 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Finds a JDK 25 or newer in JAVA_HOME, on the PATH and in the usual folders, so that Maven
-             itself may run on an older one. Compiler and tests then use what was found. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <id>find-a-jdk</id>
+            <id>required-tools</id>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>[${maven.compiler.release},)</version>
+              <rules>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
@@ -494,8 +499,9 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <!-- Always a javac of its own: the toolchain's, not the one Maven runs on. -->
+          <!-- javac has a JVM of its own, for the -J options. -->
           <fork>true</fork>
+          <executable>${java.home}/bin/javac</executable>
           <maxmem>1024m</maxmem>
           <compilerArgs>
             <!-- The second JIT compiler takes more time from javac than it saves. -->
@@ -627,6 +633,31 @@
           </archive>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>${spotless.version}</version>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/**/*.java</include>
+              <include>multi-jvm-tests/**/*.java</include>
+            </includes>
+            <googleJavaFormat>
+              <version>${google.java.format.version}</version>
+            </googleJavaFormat>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format-gate</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -740,42 +771,6 @@
                     <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error.prone.skip} ${error.prone.off}</arg>
                   </compilerArgs>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The formatter needs a Maven that itself runs on 21 or newer; the launcher sees to that. -->
-      <id>format</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>${spotless.version}</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/**/*.java</include>
-                  <include>multi-jvm-tests/**/*.java</include>
-                </includes>
-                <googleJavaFormat>
-                  <version>${google.java.format.version}</version>
-                </googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <id>format-gate</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>

@@ -5,6 +5,8 @@
 
 # The first Debian that has the JDK.
 jdk_suite=trixie jdk_suite_version=13
+maven_version=3.10.3
+maven_sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 
 get_jdk() {
   fetch_tool jdk "a JDK $need" || exit 1
@@ -17,8 +19,14 @@ get_maven() {
   PATH=$toolchain/maven/bin:$PATH
 }
 
-# fetch_tool NAME WORDS: runs fetch_NAME once, in a new directory. It sets "made" to the tool's home, and
-# the link $toolchain/NAME to that is made last, so an interrupted download is never used.
+get_required_maven() {
+  fetch_tool "maven-$maven_version" "Maven $maven_version" fetch_required_maven || exit 1
+  PATH=$toolchain/maven-$maven_version/bin:$PATH
+}
+
+# fetch_tool NAME WORDS [FUNCTION]: runs FUNCTION or fetch_NAME once, in a new directory. It sets "made"
+# to the tool's home, and the link $toolchain/NAME to that is made last, so an interrupted download is
+# never used.
 fetch_tool() {
   [ ! -d "$toolchain/$1/bin" ] || return 0
   [ "${SKEP_NO_DOWNLOAD:-}" != 1 ] || die "$2 is missing, and SKEP_NO_DOWNLOAD=1 prevents its download"
@@ -31,7 +39,7 @@ fetch_tool() {
     trap 'rm -rf "$into.download"; [ -d "$toolchain/$1/bin" ] || rm -rf "$into"' EXIT
     trap 'exit 130' INT TERM
     rm -rf "$into" "$into.download" "${toolchain:?}/$1"
-    "fetch_$1"
+    "${3:-fetch_$1}"
     [ -d "$made/bin" ] || die "the download of $2 has no $made/bin"
     ln -sr "$made" "$toolchain/$1"
   ) 9>"$toolchain/.lock"
@@ -114,4 +122,19 @@ fetch_maven() {
     apt_unpack "$into" $(awk '/^Inst (maven|lib[^ ]*-java) / {print $2}' "${apt_state:?}/log")
     made=$into/usr/share/maven
   fi
+}
+
+# The older Maven on the PATH downloads it, and so uses the mirror and proxy of the user's settings.
+fetch_required_maven() {
+  say "downloading Maven $maven_version from Maven Central into $toolchain"
+  mkdir -p "$into" "$into.download"
+  archive=$into.download/apache-maven-$maven_version-bin.tar.gz
+  (cd "$into.download" && JAVA_HOME=$java_home mvn -B -q -DoutputDirectory=. \
+    org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
+    "-Dartifact=org.apache.maven:apache-maven:$maven_version:tar.gz:bin") >"$into.download/log" 2>&1 9>&- ||
+    die "Maven could not download Maven $maven_version: $(grep -m 1 ERROR "$into.download/log")"
+  [ "$(sha512sum <"$archive")" = "$maven_sha512  -" ] ||
+    die "the download of Maven $maven_version does not have the SHA-512 $maven_sha512"
+  tar -xzf "$archive" -C "$into" --no-same-owner || exit 1
+  made=$into/apache-maven-$maven_version
 }

@@ -70,11 +70,12 @@ no_java() {
 maven() {
   [ -x "$java_home/bin/javac" ] || get_jdk
   command -v mvn >/dev/null 2>&1 || get_maven
+  case $(JAVA_HOME=$java_home mvn -B --version 2>&1) in *"Apache Maven 3."[0-9].*) get_required_maven ;; esac
   # Maven's libraries use methods that newer JDKs warn about; the two options allow them.
   maven_status=0
   (cd "$home" && JAVA_HOME=$java_home \
     MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
-    mvn -B "$@") || maven_status=$?
+    mvn -B --ignore-transitive-repositories "$@") || maven_status=$?
   return_target
   return "$maven_status"
 }

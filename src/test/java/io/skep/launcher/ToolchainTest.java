@@ -74,8 +74,9 @@ final class ToolchainTest {
   void theJdkAndMavenFromAptRunOnThisSystem() {
     assumeTrue(Ran.isOnPath("apt-get"), "needs apt");
 
-    assertThat(run("get_jdk; get_maven; JAVA_HOME=$java_home mvn -B -version").orThrow())
-        .contains("Java version: 25", "Maven home: " + directory, "runtime: " + directory);
+    String get = "get_jdk; get_maven; get_required_maven; ";
+    assertThat(run(get + "JAVA_HOME=$java_home mvn -B -version").orThrow())
+        .contains("Java version: 25", "Maven 3.10", "home: " + directory, "runtime: " + directory);
   }
 
   /** Puts a conda client on the PATH, whose JDK has a script in the place of java. */
