@@ -604,6 +604,13 @@
             </goals>
             <configuration>
               <target>
+                <!-- lib has only this build's libraries, as the launcher finds them without a version. -->
+                <pathconvert property="libraries" refid="maven.runtime.classpath" pathsep=",">
+                  <flattenmapper/>
+                </pathconvert>
+                <delete>
+                  <fileset dir="${project.build.directory}/lib" excludes="${libraries}"/>
+                </delete>
                 <zip destfile="${project.build.directory}/lib/bcpkix-jdk18on-${bouncycastle.version}.jar" modificationtime="946684800000">
                   <zipfileset src="${org.bouncycastle:bcpkix-jdk18on:jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA"/>
                 </zip>
