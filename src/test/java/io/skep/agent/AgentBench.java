@@ -8,6 +8,8 @@ import io.skep.agent.memory.Program;
 import io.skep.protocol.AssignedTask;
 import java.nio.file.Path;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Base of tests with one agent, an engine in memory, a manual clock and a task to run. */
@@ -18,10 +20,20 @@ abstract class AgentBench {
 
   @TempDir Path folder;
 
-  abstract ActorTestKit kit();
+  static ActorTestKit kit;
+
+  @BeforeAll
+  static void startActors() {
+    kit = ActorTestKit.create();
+  }
+
+  @AfterAll
+  static void stopActors() {
+    kit.shutdownTestKit();
+  }
 
   final TestDispatcher dispatcher() {
-    return new TestDispatcher(kit(), engine, folder, clock);
+    return new TestDispatcher(kit, engine, folder, clock);
   }
 
   final long heard(Operation operation, AssignedTask of) {

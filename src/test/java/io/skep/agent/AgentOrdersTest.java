@@ -20,26 +20,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Which managers an agent obeys, what it reports to them, and how it leaves. */
 final class AgentOrdersTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
-
   @Test
   void aDroppedTaskLeavesNothing() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
@@ -56,8 +42,8 @@ final class AgentOrdersTest extends AgentBench {
    */
   @Test
   void aDispatcherThatAnAgentHasLeftDoesNotWinItBack() {
-    TestProbe<DispatcherMessage> left = KIT.createTestProbe();
-    TestProbe<DispatcherMessage> now = KIT.createTestProbe();
+    TestProbe<DispatcherMessage> left = kit.createTestProbe();
+    TestProbe<DispatcherMessage> now = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher()) {
       testDispatcher.agent().tell(new AgentMessage.Dispatched(left.getRef()));
       left.expectMessageClass(DispatcherMessage.Register.class, Duration.ofSeconds(10));
@@ -75,7 +61,7 @@ final class AgentOrdersTest extends AgentBench {
 
   @Test
   void reportsAreRepeatedUntilTheyAreStored() {
-    TestProbe<DispatcherMessage> dispatcher = KIT.createTestProbe();
+    TestProbe<DispatcherMessage> dispatcher = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher()) {
       testDispatcher.agent().tell(new AgentMessage.Dispatched(dispatcher.getRef()));
       dispatcher.expectMessageClass(DispatcherMessage.Register.class, Duration.ofSeconds(10));
@@ -149,7 +135,7 @@ final class AgentOrdersTest extends AgentBench {
   /** Returns the version of the networks that the agent confirms; 0 for none. */
   private static long appliedAfterSession(
       TestDispatcher manager, long term, long events, long version) {
-    TestProbe<DispatcherMessage> leader = KIT.createTestProbe();
+    TestProbe<DispatcherMessage> leader = kit.createTestProbe();
     var update =
         new NetworkUpdate(
             version, true, false, 4789, List.of(), List.of(), List.of(), List.of(), List.of());
@@ -196,7 +182,7 @@ final class AgentOrdersTest extends AgentBench {
 
   @Test
   void aNodeThatLeavesTheSwarmLeavesNothing() {
-    TestProbe<Done> left = KIT.createTestProbe();
+    TestProbe<Done> left = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher().open(task, Tasks.of("t2"))) {
       testDispatcher.until(task, RUNNING);
       testDispatcher.agent().tell(new Agent.Leave(left.getRef()));
@@ -209,7 +195,7 @@ final class AgentOrdersTest extends AgentBench {
   /** Otherwise a replacement would start while the container is still being stopped. */
   @Test
   void aNodeThatLeavesSaysThatItIsGoneOnceItsContainersAre() {
-    TestProbe<Done> left = KIT.createTestProbe();
+    TestProbe<Done> left = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
       engine.failNext(Operation.STOP, Fault.NOT_HEARD);

@@ -22,8 +22,6 @@ import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.RegistryAuth;
 import java.time.Duration;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,18 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What happens to tasks if the agent, its engine or a response is lost. */
 @Tag("integration")
 final class AgentRecoveryTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
-
   @ParameterizedTest
   @EnumSource(
       value = Operation.class,

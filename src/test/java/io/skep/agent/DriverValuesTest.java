@@ -23,16 +23,13 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What an agent does with a task while drivers are asked for its secrets, and afterwards. */
 final class DriverValuesTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
   private static final DriverSupply SEALED = new DriverSupply(List.of(), "the vault is sealed");
 
   /** An agent that starts removes the unknown files of its node, also those of another JVM. */
@@ -60,20 +57,10 @@ final class DriverValuesTest extends AgentBench {
     memory.delete(id);
   }
 
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
-
   private TestDispatcher leader() {
     ContainerNetworks none = ContainerNetworks.none("");
     return new TestDispatcher(
-        KIT, PlainAgent.create(NODE, TestDispatcher.QUICK, engine, none, folder, clock));
+        kit, PlainAgent.create(NODE, TestDispatcher.QUICK, engine, none, folder, clock));
   }
 
   private static TaskDependencies met(DriverSupply supply, Payload... payloads) {

@@ -27,34 +27,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a restore, or a stop that failed, two containers of a slot wrote to one volume. */
 final class OneWriterTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
   private static final String DB =
       "{\"Image\":\"app\",\"Mounts\":[{\"Type\":\"volume\",\"Source\":\"data\",\"Target\":\"/d\"}]}";
 
   private final NodeId other = someNode();
   private final AssignedTask db = Tasks.of("new", DB);
 
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
   @AfterEach
   void forgetTheOtherNode() {
     MemoryFolder.find(HostDaemons.FOLDER).delete(other.value());
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
   }
 
   private static NodeId someNode() {
@@ -215,7 +202,7 @@ final class OneWriterTest extends AgentBench {
     AssignedTask original = leftBehind(like("old", db.serviceId(), "all", 1, other));
     ContainerNetworks taken = ContainerNetworks.none(ContainerNetworks.OTHER_DAEMON);
     try (TestDispatcher dispatcher =
-        new TestDispatcher(KIT, engine, taken, folder, clock, TestDispatcher.QUICK).open(db)) {
+        new TestDispatcher(kit, engine, taken, folder, clock, TestDispatcher.QUICK).open(db)) {
       dispatcher.untilError(db, "leaves it alone");
       assertThat(container(original).phase()).isEqualTo(Phase.RUNNING);
       assertThat(heard(Operation.START, db)).isZero();

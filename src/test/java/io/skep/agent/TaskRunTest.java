@@ -32,8 +32,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,18 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The life of one task in an agent, from its assignment to its end. */
 @Tag("integration")
 final class TaskRunTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
-
   @Test
   void aTaskGoesThroughEveryStateOnceAndInOrder() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
@@ -127,7 +113,7 @@ final class TaskRunTest extends AgentBench {
     String words =
         " (not at ingress ports 8080:80/tcp; use mode=host: this node lacks the program nft)";
     try (TestDispatcher testDispatcher =
-        new TestDispatcher(KIT, engine, none, folder, clock, TestDispatcher.QUICK)
+        new TestDispatcher(kit, engine, none, folder, clock, TestDispatcher.QUICK)
             .open(published)) {
       assertThat(testDispatcher.until(published, READY).message()).isEqualTo("prepared" + words);
       assertThat(testDispatcher.until(published, RUNNING).message()).isEqualTo("started" + words);

@@ -15,26 +15,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** A worker with a full disk neither started nor stopped any task, and did not say why. */
 final class UnwritableStoreTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
   private static final List<String> FILES = List.of("t1.json", "t2.json", "term", "probe");
 
   private final AssignedTask second = Tasks.of("t2");
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
 
   /** Puts folders where new versions are written, which stops root too. */
   private void refuseWrites() throws IOException {
@@ -124,7 +111,7 @@ final class UnwritableStoreTest extends AgentBench {
   void anAgentStartsThoughItsFolderCannotBeCreated() throws IOException {
     Path obstacle = Files.createFile(folder.resolve("swarm"));
     try (TestDispatcher dispatcher =
-        new TestDispatcher(KIT, engine, obstacle.resolve("agent"), clock).open(task)) {
+        new TestDispatcher(kit, engine, obstacle.resolve("agent"), clock).open(task)) {
       dispatcher.untilError(task, "waiting for the node's disk");
       Files.delete(obstacle);
       dispatcher.until(task, RUNNING);

@@ -20,26 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A task that takes long to run or to stop says what it waits for. */
 final class WaitingTaskTest extends AgentBench {
-  private static final ActorTestKit KIT = ActorTestKit.create();
   private static final String WHY = TaskStatus.AWAITS_NETWORKS + "nft fails";
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
-  @Override
-  ActorTestKit kit() {
-    return KIT;
-  }
 
   /** Networks that are ready only after this many tries. */
   private static ContainerNetworks readyAfter(int tries) {
@@ -75,7 +62,7 @@ final class WaitingTaskTest extends AgentBench {
             q.calls(),
             q.longCalls(),
             Duration.ofMillis(200));
-    return new TestDispatcher(KIT, with, folder, clock, settings);
+    return new TestDispatcher(kit, with, folder, clock, settings);
   }
 
   /** The engine in memory, but with another answer to the calls of one method. */
@@ -199,7 +186,7 @@ final class WaitingTaskTest extends AgentBench {
             "{\"ContainerSpec\":{\"Image\":\"app\"}}",
             List.of(new PortConfig(null, "udp", 53, 53, "ingress")));
     try (TestDispatcher dispatcher =
-        new TestDispatcher(KIT, engine, readyAfter(3), folder, clock, TestDispatcher.QUICK)
+        new TestDispatcher(kit, engine, readyAfter(3), folder, clock, TestDispatcher.QUICK)
             .open(web)) {
       assertThat(dispatcher.until(web, TaskState.RUNNING).err()).isNull();
       assertThat(dispatcher.errors(web)).containsExactly(TaskState.STARTING + ": " + WHY);
