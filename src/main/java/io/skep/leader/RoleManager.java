@@ -163,6 +163,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         .orElseGet(() -> view.nodes().isEmpty());
   }
 
+  /** Clears the node's status at once, or a quick promotion would show it as a reachable member. */
   private CompletionStage<?> remove(Manager member) {
     var log = LOG;
     log.info("removing manager {} from the Raft group", member.id());
@@ -173,7 +174,8 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
               if (failure != null) {
                 log.warn("could not remove manager {}: {}", member.id(), failure.getMessage());
               }
-            });
+            })
+        .thenCompose(_ -> set(new NodeId(member.id()), null));
   }
 
   private CompletionStage<?> note(List<Manager> members) {

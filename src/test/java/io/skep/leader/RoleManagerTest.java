@@ -1,5 +1,6 @@
 package io.skep.leader;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.node.ManagerStatus;
@@ -88,6 +89,7 @@ final class RoleManagerTest {
     keep();
     demote("m2");
     assertThat(group.removed.poll(1, TimeUnit.MINUTES)).isEqualTo("m2");
+    await().until(() -> !live.managers().containsKey(new NodeId("m2")));
   }
 
   /**
