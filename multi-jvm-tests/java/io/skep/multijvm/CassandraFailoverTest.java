@@ -91,7 +91,7 @@ final class CassandraFailoverTest {
     Member leader = swarm.leader();
     Member follower = swarm.followers().getFirst();
     swarm.docker(leader).ok("node", "demote", follower.name());
-    awaitShown(leader, follower, node -> node.isReady() && !node.isManager());
+    awaitShown(leader, follower, node -> node.isReady() && node.reachability().isEmpty());
     swarm.docker(leader).ok("node", "promote", follower.name());
     awaitShown(leader, follower, node -> node.isManager() && node.isWell());
     swarm.docker(follower).ok("config", "create", "through-it", "/etc/hostname");
@@ -126,7 +126,15 @@ final class CassandraFailoverTest {
     Member last = swarm.followers().getFirst();
     Member leader = swarm.leader();
     List<Member> lost = swarm.managers().stream().filter(each -> !each.equals(last)).toList();
+    // The survivor has been promoted, but the others cannot add it to the Raft group.
+    swarm.docker(leader).ok("node", "demote", last.name());
+    await().until(() -> swarm.docker(last).run("info").out().contains("Is Manager: false"));
+    String block = "iptables -I INPUT ! -i lo -p tcp --dport 2378 -j REJECT";
+    Ran.of(last.host().inside(List.of(block.split(" ")))).orThrow();
+    swarm.docker(leader).ok("node", "promote", last.name());
     swarm.docker(leader).ok("config", "create", "before-the-loss", "/etc/hostname");
+    await().until(() -> swarm.docker(last).run("info").out().contains("not yet one of the"));
+    assertThat(swarm.docker(leader).ok("node", "inspect", last.name())).doesNotContain("Reachab");
     lost.forEach(Member::kill);
     String address = last.host().address();
     swarm.docker(last).ok("swarm", "init", "--force-new-cluster", "--advertise-addr", address);
@@ -140,6 +148,8 @@ final class CassandraFailoverTest {
             () ->
                 swarm.docker(last).run("config", "create", "after-it", "/etc/hostname").exit()
                     == 0);
+    swarm.docker(last).ok("swarm", "init", "--force-new-cluster", "--advertise-addr", address);
+    assertThat(swarm.docker(last).ok("config", "ls")).contains("before-the-loss", "after-it");
   }
 
   private static void awaitShown(Member asked, Member shown, Predicate<Node> as) {

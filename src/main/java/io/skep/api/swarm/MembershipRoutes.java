@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
@@ -64,10 +65,10 @@ public final class MembershipRoutes {
   private CompletionStage<ApiResponse> init(ApiRequest request) {
     InitRequest asked = DockerMapper.read(request.json(), InitRequest.class);
     boolean anew = asked.forceNewCluster() && lifecycle.state() != LocalNodeState.INACTIVE;
-    if (anew) {
-      gate.manager();
-    } else {
+    if (!anew) {
       gate.requireNone();
+    } else if (!lifecycle.localStatus().error().startsWith(LocalNodeStatus.UNREAD_WORDS)) {
+      gate.manager();
     }
     SwarmInit checked = InitChecks.check(asked, request.receivedAt());
     return (anew

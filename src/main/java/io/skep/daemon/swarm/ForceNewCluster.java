@@ -1,10 +1,15 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.http.ApiException;
 import io.skep.api.resource.ErrorResponses;
+import io.skep.daemon.manager.JournalOpening;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
+import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.entity.volume.VolumeCommand;
@@ -14,14 +19,19 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.spec.node.Reachability;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.raft.GroupConfig;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.Volumes;
+import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,24 +46,50 @@ final class ForceNewCluster {
 
   /** Returns how to start a manager, which still runs, as the only one, with all data it has. */
   static NodeStart.Opening of(SwarmNode manager, NodeDependencies around, Meta meta) {
-    SwarmState state = manager.state();
+    requireEvents(manager);
+    SwarmState state = manager.state().as(NodeRole.MANAGER, true);
     // Forcing also commits entries in whose place the other managers may have committed others.
     long committed = manager.requireManager().system().journal().log().lastIndex();
     return () -> open(state, manager.context().keys(), around, committed, meta);
   }
 
+  /**
+   * A manager that is not in the Raft group yet must have read the events up to its promotion. A
+   * member with the Raft journal need not have read any, unless a fault keeps it from reading:
+   * after a crash, it applies its log only once there is a leader.
+   */
+  private static void requireEvents(SwarmNode manager) {
+    ManagerSystem system = manager.requireManager().system();
+    var own = system.view().current().node(manager.state().nodeId());
+    if (!manager.state().member() && own.filter(node -> isManager(node.value())).isEmpty()) {
+      throw new ApiException(
+          503,
+          "this new manager has only a part of the swarm's events: force the new cluster on a"
+              + " manager that has been one for longer, or restore a backup");
+    }
+    Optional<String> obstacle =
+        JournalOpening.unfit(system, manager.context().settings().all())
+            .or(() -> system.unread().filter(why -> !why.equals(LocalNodeStatus.UNREAD_WORDS)));
+    if (obstacle.isPresent()) {
+      throw new ApiException(503, obstacle.get());
+    }
+  }
+
   private static SwarmNode open(
-      SwarmState state, NodeKeys nodeKeys, NodeDependencies around, long committed, Meta meta) {
+      SwarmState state, NodeKeys nodeKeys, NodeDependencies around, long committed, Meta meta)
+      throws IOException {
     SwarmNode alone = new SwarmNode(state, nodeKeys, around, GroupConfig.Start.FORCE_NEW_GROUP);
     try {
+      alone.stateFile().write();
       ManagerSystem system = alone.requireManager().system();
       system.awaitLed(NodeStart.FOUNDING);
       startBranch(system, committed, meta);
       doubtVolumes(system, meta);
+      recordMembership(state, system, meta);
       ManagerSystem.await(demoteOthers(state, system, meta), NodeStart.FOUNDING);
       alone.begin();
       return alone;
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       alone.close();
       throw e;
     }
@@ -87,6 +123,28 @@ final class ForceNewCluster {
                     NodeStart.FOUNDING));
   }
 
+  /** This node is a manager from now on, also if its promotion or demotion was under way. */
+  private static void recordMembership(SwarmState state, ManagerSystem system, Meta meta) {
+    Node own = system.view().current().node(state.nodeId()).orElseThrow().value();
+    List<NodeCommand> missing = new ArrayList<>();
+    if (!isManager(own)) {
+      missing.add(new UpdateNode(own.spec().withRole(NodeRole.MANAGER), own.revision()));
+    }
+    if (own.managerStatus() == null) {
+      missing.add(
+          new SetManagerStatus(
+              new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
+    }
+    for (NodeCommand command : missing) {
+      var result = system.commands().node(state.nodeId(), command, meta);
+      ManagerSystem.await(result.thenAccept(ErrorResponses::requireDone), NodeStart.FOUNDING);
+    }
+  }
+
+  private static boolean isManager(Node node) {
+    return NodeRole.MANAGER.is(node.spec().role());
+  }
+
   private static CompletableFuture<?> demoteOthers(
       SwarmState state, ManagerSystem system, Meta meta) {
     CompletableFuture<?> all = CompletableFuture.completedFuture(null);
@@ -98,7 +156,7 @@ final class ForceNewCluster {
                 new IdSource(new SecureRandom()).next(), "a new cluster was forced elsewhere"));
     for (Map.Entry<NodeId, Versioned<Node>> each : system.view().current().nodes().entrySet()) {
       Node node = each.getValue().value();
-      if (each.getKey().equals(state.nodeId()) || !NodeRole.MANAGER.is(node.spec().role())) {
+      if (each.getKey().equals(state.nodeId()) || !isManager(node)) {
         continue;
       }
       NodeSpec spec = node.spec();

@@ -22,18 +22,39 @@ final class InterruptedDemotionTest {
     Ran.of(List.of("sh", "-c", script, "sh", host.data.toString())).orThrow();
   }
 
+  private static String dieInDemotion(Host first, Host second) {
+    assertWorks(first, second);
+    String id = second.id();
+    shell(COPY, second);
+    first.run("docker node demote " + id);
+    eventually(() -> assertThat(first.api().get("/nodes/" + id).has("ManagerStatus")).isFalse());
+    second.close();
+    shell("rm -rf \"$1\" && mv \"$1.copy\" \"$1\"", second);
+    return id;
+  }
+
+  /** Its store is empty, as nothing was flushed, and its log has made it a worker. */
+  @Test
+  void itIsTheManagerOfAClusterThatIsForcedOnIt(@TempDir Path folder) {
+    try (var hosts = new Hosts(folder)) {
+      Host first = hosts.first();
+      Host second = hosts.join(first, "manager");
+      String id = dieInDemotion(first, second);
+      first.close();
+      second.start().run("docker swarm init --force-new-cluster");
+      assertThat(second.api().get("/services")).hasSize(1);
+      eventually(() -> second.run("docker node rm --force " + first.id()));
+      assertThat(second.api().get("/nodes/" + id).at("/Spec/Role").asText()).isEqualTo("manager");
+      assertWorks(second);
+    }
+  }
+
   @Test
   void itJoinsAgainIfItWasPromotedMeanwhile(@TempDir Path folder) {
     try (var hosts = new Hosts(folder)) {
       Host first = hosts.first();
       Host second = hosts.join(first, "manager");
-      assertWorks(first, second);
-      String id = second.id();
-      shell(COPY, second);
-      first.run("docker node demote " + id);
-      eventually(() -> assertThat(first.api().get("/nodes/" + id).has("ManagerStatus")).isFalse());
-      second.close();
-      shell("rm -rf \"$1\" && mv \"$1.copy\" \"$1\"", second);
+      String id = dieInDemotion(first, second);
       eventually(() -> first.run("docker node promote " + id));
 
       second.start();
