@@ -144,7 +144,9 @@ run_checks() {
     # Maven compiles only after a change, so the directory of an earlier check must not be used.
     directory=checks-of-changes
     rm -rf "$home/target/checks-of-changes"
-    set -- "-DspotlessFiles=.*/($names)[.]java" "-Derror.prone.skip=(?!.*/($names)[.]java).*" "$@"
+    # Error Prone's patterns have no negation, so this names each file that it skips.
+    others=$(find "$home/src" "$home/multi-jvm-tests" -name '*.java' | grep -vE "/($names)[.]java" | print_classes)
+    set -- "-DspotlessFiles=.*/($names)[.]java" "-Derror.prone.skip=.*/(generated-test-sources/.*|$others)[.]java" "$@"
   fi
   # With -q, Maven would hide the warnings for which the compiler fails.
   maven -Dorg.slf4j.simpleLogger.defaultLogLevel=warn --no-transfer-progress \
