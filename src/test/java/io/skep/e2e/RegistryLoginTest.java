@@ -156,7 +156,7 @@ final class RegistryLoginTest {
         assertThat(daemon.skep("run", "bank", "--", "true").err())
             .contains("no basic auth credentials");
 
-        host.docker().ok("tag", "busybox", other);
+        registry.build("bank/web:1");
         daemon.docker().ok("service", "update", "-d", "--force", "--args", "sleep 999", "bank");
         await()
             .until(

@@ -62,13 +62,20 @@ public final class PrivateRegistry implements AutoCloseable {
     return config;
   }
 
-  /** Pushes a new image that sleeps, leaves no copy on the host, and returns its full name. */
-  public String push(String name) throws IOException {
+  /** Builds a new image that sleeps on the host, and returns its full name. */
+  public String build(String name) {
     String image = ADDRESS + "/" + name;
     DockerCli engine = host.docker();
     String container = engine.ok("create", "--stop-signal=KILL", "busybox", "sleep", "999").strip();
     engine.ok("commit", container, image);
     engine.ok("rm", container);
+    return image;
+  }
+
+  /** Pushes a new image that sleeps, leaves no copy on the host, and returns its full name. */
+  public String push(String name) throws IOException {
+    String image = build(name);
+    DockerCli engine = host.docker();
     ProcessBuilder push = engine.prepare("push", image);
     push.environment().put("DOCKER_CONFIG", loggedIn(password).toString());
     Ran.of(push).orThrow();
