@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.EngineTest;
@@ -52,6 +53,23 @@ final class CassandraClusterTest {
     }
   }
 
+  /** A node that is still out after the round before would turn one failed node into two. */
+  private static void awaitAllNodesServe() {
+    swarm.cluster().orElseThrow().awaitAllAnswer();
+    swarm.each(
+        manager ->
+            await(manager.name() + " to be connected to all Cassandra nodes")
+                .untilAsserted(
+                    () ->
+                        assertThat(logged(manager, "no connection to Cassandra node"))
+                            .isEqualTo(logged(manager, "is connected again"))));
+  }
+
+  private static long logged(Member manager, String words) {
+    String log = ((SkepMember) manager).daemon().log();
+    return log.lines().filter(line -> line.contains(words)).count();
+  }
+
   static Stream<Fault> faults() {
     String chosen = System.getProperty("skep.faults");
     return chosen != null
@@ -67,6 +85,9 @@ final class CassandraClusterTest {
   @ParameterizedTest
   @MethodSource("faults")
   void theLawsHoldUnder(Fault fault) throws IOException {
+    if (OF_ONE_NODE.contains(fault)) {
+      awaitAllNodesServe();
+    }
     Result result = rounds.play(fault);
     System.out.println(result);
     RESULTS.put(fault, List.of(result));

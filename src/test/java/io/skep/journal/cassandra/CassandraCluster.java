@@ -2,10 +2,12 @@ package io.skep.journal.cassandra;
 
 import static io.skep.testbed.Wait.await;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.ssl.ProgrammaticSslEngineFactory;
 import io.skep.testbed.CassandraHost;
 import io.skep.testbed.FreePorts;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -132,19 +135,39 @@ public final class CassandraCluster implements AutoCloseable {
 
   /** Runs statements as the superuser, until all have succeeded; they must bear repetition. */
   public void administer(String... statements) {
+    asSuperuser(
+        "Cassandra to execute " + List.of(statements),
+        session -> List.of(statements).forEach(session::execute));
+  }
+
+  /**
+   * Waits until each of three nodes in one datacenter gets answers from all. After a cut, a node
+   * can count as up while its connections still wait to retransmit.
+   */
+  public void awaitAllAnswer() {
+    var read =
+        SimpleStatement.newInstance("SELECT * FROM system_distributed.view_build_status LIMIT 1")
+            .setConsistencyLevel(ConsistencyLevel.ALL);
+    asSuperuser(
+        "each Cassandra node to read from all",
+        session ->
+            session
+                .getMetadata()
+                .getNodes()
+                .values()
+                .forEach(node -> session.execute(read.setNode(node))));
+  }
+
+  private void asSuperuser(String awaited, Consumer<CqlSession> action) {
     Callable<Boolean> attempt =
         () -> {
           try (var session = superuser()) {
-            List.of(statements).forEach(session::execute);
+            action.accept(session);
             return true;
           }
         };
     // The superuser is created a moment after the nodes listen.
-    Runnable work =
-        () ->
-            await("Cassandra to execute " + List.of(statements))
-                .ignoreException(DriverException.class)
-                .until(attempt);
+    Runnable work = () -> await(awaited).ignoreException(DriverException.class).until(attempt);
     CompletableFuture.runAsync(work, nearby()).join();
   }
 
