@@ -65,6 +65,11 @@ public final class TestSettings implements BeforeAllCallback {
     }
   }
 
+  /** Returns the settings for a part of a daemon that runs on its own. */
+  public static Config config() {
+    return ConfigFactory.parseString(String.join("\n", current));
+  }
+
   /** Writes the settings to a file, with the test's own lines from line 2 on, and loads it. */
   static Settings load(Path file, String... lines) throws IOException {
     String first = current.isEmpty() ? "skep.practice-writes=0" : String.join(", ", current);

@@ -8,6 +8,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.EventLogContract;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.StoredEvent;
+import io.skep.testbed.TestSettings;
 import io.skep.testbed.Wait;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -47,6 +48,7 @@ final class TestManager implements EventLogContract.Journal {
                     .withFallback(further)
                     .withFallback(in(CassandraSettings.directory()))
                     .withFallback(CassandraSettings.own(server, keyspace))
+                    .withFallback(TestSettings.config())
                     .withFallback(ConfigFactory.load())));
     this.journal =
         CassandraJournal.open(

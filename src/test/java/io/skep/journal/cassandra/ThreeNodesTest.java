@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.cassandra.CassandraCluster.Access;
+import io.skep.testbed.RealTimeouts;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 /** The journal on three nodes with passwords, and with certificates that hold only addresses. */
 @Tag("cassandra")
 @Tag("exhaustive")
+@RealTimeouts
+@Tag("alone")
 final class ThreeNodesTest {
   private static final int WRITES = 100;
   private static final String KEYSPACE = CassandraSettings.keyspace();
