@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DataDirectoryTest {
-  private static final SwarmState STATE =
+  static final SwarmState STATE =
       new SwarmState(
           new ClusterId("c1"),
           new NodeId("n1"),

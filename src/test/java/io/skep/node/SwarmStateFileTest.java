@@ -1,10 +1,8 @@
 package io.skep.node;
 
+import static io.skep.node.DataDirectoryTest.STATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.model.ClusterId;
-import io.skep.model.NodeId;
-import io.skep.model.spec.node.NodeRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,20 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
  * while its node is told the managers.
  */
 final class SwarmStateFileTest {
-
-  private static final SwarmState STATE =
-      new SwarmState(
-          new ClusterId("c1"),
-          new NodeId("n1"),
-          NodeRole.MANAGER,
-          true,
-          "127.0.0.1",
-          "0.0.0.0:2377",
-          2377,
-          2378,
-          7946,
-          List.of(),
-          null);
 
   @TempDir private Path folder;
 
