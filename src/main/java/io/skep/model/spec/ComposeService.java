@@ -2,6 +2,7 @@ package io.skep.model.spec;
 
 import io.skep.model.spec.container.ContainerSpec;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,37 @@ public final class ComposeService {
   /** The service label that has the value {@code compose} in a stack that is read as Compose. */
   public static final String FORMAT_LABEL = "io.skep.format";
 
+  /** The service label with the {@code container_name} of a Compose file. */
+  public static final String CONTAINER_NAME_LABEL = "io.skep.compose.container-name";
+
   private ComposeService() {}
+
+  /**
+   * Returns the key that a service of a stack has in its files; empty for any other service. Only a
+   * container label has a key with a dot.
+   */
+  public static Optional<String> key(String service, Map<String, String> labels, TaskSpec task) {
+    ContainerSpec container = task.containerSpec();
+    String labelled = name(container == null ? null : container.labels());
+    return Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL))
+        .filter(stack -> service.startsWith(stack + "_"))
+        .map(stack -> labelled.isEmpty() ? service.substring(stack.length() + 1) : labelled);
+  }
+
+  /**
+   * Returns the name that Compose gives the container of a slot: {@code container_name}, or else
+   * {@code STACK-KEY-SLOT}. Empty for a service outside of a stack.
+   */
+  public static Optional<String> containerName(
+      String service, Map<String, String> labels, TaskSpec task, long slot) {
+    long number = Math.max(slot, 1);
+    return key(service, labels, task)
+        .map(
+            key ->
+                Optional.ofNullable(labels.get(CONTAINER_NAME_LABEL))
+                    .filter(_ -> number == 1)
+                    .orElse(labels.get(ServiceSpec.STACK_LABEL) + "-" + key + "-" + number));
+  }
 
   /** Whether it comes from a Compose file, even if its tasks keep Swarm's rules. */
   public static boolean isOfComposeFile(ServiceSpec spec) {

@@ -26,6 +26,9 @@ public record ServiceSpec(
     @Nullable UpdateConfig rollbackConfig,
     @Nullable List<NetworkAttachment> networks,
     @Nullable EndpointSpec endpointSpec) {
+  /** The label that names the stack of a service, or of any other object. */
+  public static final String STACK_LABEL = "com.docker.stack.namespace";
+
   /** Copies its collections. */
   public ServiceSpec {
     labels = Immutable.sortedOrEmpty(labels);

@@ -1,6 +1,7 @@
 package io.skep.model.stack;
 
 import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 
@@ -18,7 +19,7 @@ public record StackSpec(
     List<StackPayload> configs,
     List<VolumeSpec> volumes) {
   /** The label that names the stack of an object. */
-  public static final String NAMESPACE = "com.docker.stack.namespace";
+  public static final String NAMESPACE = ServiceSpec.STACK_LABEL;
 
   /** The label of a service that has its image as the file names it. */
   public static final String IMAGE = "com.docker.stack.image";

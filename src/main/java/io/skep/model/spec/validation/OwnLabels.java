@@ -12,6 +12,7 @@ import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.LastOutputLabel;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
@@ -64,8 +65,10 @@ public final class OwnLabels {
                   CPU,
                   MEMORY,
                   AnonymousVolumes.LABEL,
+                  ComposeService.CONTAINER_NAME_LABEL,
                   DataHosts.LABEL,
                   DataPolicy.SHARE_LABEL,
+                  RestartLabel.LABEL,
                   StartAfter.LABEL,
                   UpdateDeadline.LABEL,
                   CanaryPolicy.LABEL,

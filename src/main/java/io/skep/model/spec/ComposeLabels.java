@@ -1,0 +1,14 @@
+package io.skep.model.spec;
+
+/** The labels that Docker Compose gives to what it creates. */
+public final class ComposeLabels {
+  public static final String PROJECT = "com.docker.compose.project";
+  public static final String SERVICE = "com.docker.compose.service";
+  public static final String CONTAINER_NUMBER = "com.docker.compose.container-number";
+  public static final String ONE_OFF = "com.docker.compose.oneoff";
+  public static final String CONFIG_HASH = "com.docker.compose.config-hash";
+  public static final String NETWORK = "com.docker.compose.network";
+  public static final String VOLUME = "com.docker.compose.volume";
+
+  private ComposeLabels() {}
+}
