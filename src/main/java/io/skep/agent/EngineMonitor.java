@@ -60,7 +60,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   /** Tasks have got orders: check soon that the engine answers. */
   record Busy() implements Command {}
 
-  /** Stop and remove a container that belongs to no task. */
+  /** Stop and remove a container that belongs to no task, unless a task has renamed it since. */
   record Clear(String container) implements Command {}
 
   /** Remove the networks that were created for tasks, except those with these ids. */
@@ -226,7 +226,12 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     }
     String task = message.event().task();
     if (!task.isEmpty()) {
-      Word word = message.event().action().equals("destroy") ? Word.ABSENT : Word.LOOK;
+      Word word =
+          switch (message.event().action()) {
+            case "destroy" -> Word.ABSENT;
+            case "start" -> Word.STARTED;
+            default -> Word.LOOK;
+          };
       agent.tell(new AgentEvent.Happened(new TaskId(task), word));
     }
     return this;

@@ -7,11 +7,13 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.LogRequest;
 import io.skep.model.TaskId;
 import io.skep.model.spec.LastOutputLabel;
+import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskOutput;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -34,6 +36,8 @@ final class FailedOutputs {
 
   private static final Set<String> READABLE = Set.of("", "json-file", "local", "journald");
 
+  private static final TaskOutput NOT_STARTED = TaskOutput.missing("its container did not start");
+
   private final Engine engine;
   private final EngineCalls calls;
   private final SequencedMap<TaskId, CompletableFuture<TaskOutput>> held = new LinkedHashMap<>();
@@ -43,10 +47,12 @@ final class FailedOutputs {
     this.calls = calls;
   }
 
-  /** Begins to read, and does not wait. */
-  synchronized void failed(AssignedTask task) {
+  /**
+   * Begins to read, and does not wait. Goes by the ID, as the next task may rename the container.
+   */
+  synchronized void failed(AssignedTask task, TaskStatus status) {
     if (LastOutputLabel.allows(task.serviceLabels()) && !held.containsKey(task.id())) {
-      held.put(task.id(), reading(task.name()));
+      held.put(task.id(), String.valueOf(status.err()).startsWith(TaskWork.START_FAILED) ? CompletableFuture.completedFuture(NOT_STARTED) : reading(status.namesContainer() ? status.containerId() : task.name()));
       if (held.size() > MOST) {
         held.pollFirstEntry();
       }
@@ -94,15 +100,17 @@ final class FailedOutputs {
   }
 
   private TaskOutput read(ContainerView container) {
-    if (!container.started()) {
-      return TaskOutput.missing("its container did not start");
+    boolean isReused = ReusedContainer.firstTask(container).isPresent();
+    if (container.startedAt() == null) {
+      return NOT_STARTED;
     }
     OutputTail tail = new OutputTail();
     String trouble = null;
+    Instant since = isReused ? container.startedAt() : null;
     try {
       engine.logs(
           container.id(),
-          new LogRequest(true, true, false, null, null, OutputTail.PIECES, false, container.tty()),
+          new LogRequest(true, true, false, since, null, OutputTail.PIECES, false, container.tty()),
           tail);
     } catch (EngineException e) {
       if (e.isTemporary()) {

@@ -1,15 +1,18 @@
 package io.skep.agent;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.skep.files.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * A folder on an in-memory file system for the secrets and configs of tasks, which are bind-mounted
@@ -69,36 +72,58 @@ public final class MemoryFolder {
         });
   }
 
-  /** Whether there is a folder of this name. */
+  /** Whether there is a folder of this name, and not only a link. */
   boolean has(String name) {
-    return root.map(place -> place.resolve(name)).filter(Files::exists).isPresent();
+    return root.filter(place -> Files.isDirectory(place.resolve(name), NOFOLLOW_LINKS)).isPresent();
   }
 
-  /** Deletes a folder and its contents; does nothing if it does not exist. */
-  public void delete(String name) {
-    root.map(place -> place.resolve(name)).filter(Files::exists).ifPresent(MemoryFolder::deleteAll);
-  }
-
-  /** Deletes all folders except those with these names. */
-  void keepOnly(Set<String> names) {
-    root.filter(Files::isDirectory)
+  /** Replaces a folder or link by a link to another folder, which lasts as long as that folder. */
+  synchronized void link(String name, String folder) {
+    root.filter(_ -> has(folder))
+        .map(place -> place.resolve(name))
         .ifPresent(
-            place -> {
-              try (Stream<Path> folders = Files.list(place)) {
-                folders
-                    .filter(folder -> !names.contains(String.valueOf(folder.getFileName())))
-                    .forEach(MemoryFolder::deleteAll);
+            link -> {
+              try {
+                if (has(name)) {
+                  Directories.delete(link);
+                }
+                Files.deleteIfExists(link);
+                Files.createSymbolicLink(link, Path.of(folder));
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
             });
   }
 
-  private static void deleteAll(Path folder) {
-    try {
-      Directories.delete(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Deletes a folder, its contents and the links to it; does nothing if it does not exist. */
+  public synchronized void delete(String name) {
+    if (has(name)) {
+      deleteIf(name::equals);
     }
+  }
+
+  /** Deletes all folders except those with these names. */
+  synchronized void keepOnly(Set<String> names) {
+    deleteIf(name -> !names.contains(name));
+  }
+
+  private void deleteIf(Predicate<String> folder) {
+    root.filter(Files::isDirectory)
+        .ifPresent(
+            place -> {
+              try (DirectoryStream<Path> entries = Files.newDirectoryStream(place)) {
+                for (Path entry : entries) {
+                  if (!Files.isSymbolicLink(entry)) {
+                    if (folder.test(String.valueOf(entry.getFileName()))) {
+                      Directories.delete(entry);
+                    }
+                  } else if (folder.test(Files.readSymbolicLink(entry).toString())) {
+                    Files.deleteIfExists(entry);
+                  }
+                }
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
   }
 }

@@ -4,6 +4,7 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.OneOff;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
@@ -51,11 +52,11 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     }
   }
 
-  /** Whether anything can be in the task's way: it has mounts, or a fixed port of its host. */
+  /** Whether anything can be in the task's way: it has mounts, or {@link #runsAlone}. */
   static boolean applies(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     return !OneOff.is(task.serviceId())
-        && (hasHostPort(task)
+        && (runsAlone(task)
             || SlotVolumes.areKept(task)
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
@@ -99,7 +100,7 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     boolean shares = !candidate.volumes().isEmpty();
     return switch (candidate.owner()) {
       case THIS_NODE ->
-          (shares || hasHostPort(task))
+          (shares || runsAlone(task))
               && isOfSlot(task, container)
               && !id.equals(task.id().value())
               && !wanted.test(id);
@@ -131,6 +132,14 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
         .filter(each -> each.label(TaskLabels.TASK_ID).equals(task.id().value()))
         .flatMap(own -> own.writableVolumes().stream().sorted())
         .filter(volume -> AnonymousVolumes.isOne(volume, task.serviceName()));
+  }
+
+  /**
+   * Whether the task needs what the previous one of its slot has: a fixed port of the host, or
+   * under Compose's rules its addresses and its container.
+   */
+  private static boolean runsAlone(AssignedTask task) {
+    return hasHostPort(task) || ComposeService.is(task.spec());
   }
 
   private static boolean hasHostPort(AssignedTask task) {

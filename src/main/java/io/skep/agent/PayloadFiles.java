@@ -160,6 +160,11 @@ final class PayloadFiles {
     return memory.has(task.id().value());
   }
 
+  /** Lets a reused container find this task's files in the folder of its first task. */
+  void inherit(AssignedTask task, String firstTask) {
+    memory.link(firstTask, task.id().value());
+  }
+
   /** Deletes the files of a task whose container does not exist. */
   void delete(AssignedTask task) {
     memory.delete(task.id().value());

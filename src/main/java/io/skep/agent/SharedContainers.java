@@ -7,12 +7,14 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.ContainerOption;
 import io.skep.protocol.AssignedTask;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the containers of other services whose namespaces or volumes a task shares. Its methods
@@ -61,14 +63,26 @@ record SharedContainers(Engine engine) {
     return resolved;
   }
 
-  /** Whether a container has ended in whose namespace this one lives, which leaves it cut off. */
+  /** Whether a container in whose namespace this one lives has ended since, which cuts it off. */
   boolean isLeftBehind(AssignedTask task, ContainerView container) {
     return follows(task)
         && Stream.of(container.labels().getOrDefault(TaskLabels.NAMESPACES, "").split(",", -1))
             .filter(id -> !id.isEmpty())
             .map(engine::inspect)
-            .anyMatch(
-                other -> other.filter(it -> it.phase() == ContainerView.Phase.RUNNING).isEmpty());
+            .anyMatch(other -> other.filter(it -> runsSince(it, container.startedAt())).isEmpty());
+  }
+
+  /**
+   * A container that was started again has new namespaces. A start in the future only shows that
+   * the clock was set back.
+   */
+  private static boolean runsSince(ContainerView container, @Nullable Instant time) {
+    Instant started = container.startedAt();
+    return container.phase() == ContainerView.Phase.RUNNING
+        && (started == null
+            || time == null
+            || !started.isAfter(time)
+            || started.isAfter(Instant.now()));
   }
 
   private String require(AssignedTask task, ContainerOption option, String service) {

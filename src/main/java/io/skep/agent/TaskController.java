@@ -187,6 +187,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         }
         return word == Word.RUNS ? this : again();
       }
+      case STARTED -> {
+        // After docker restart, the task's successor waits for this container to stop.
+        if (TaskStatus.INTERRUPTED.equals(record.status().message())) {
+          return onWord(Word.RUNS);
+        }
+      }
       case SLOW_DRIVERS -> {
         if (!busy && !dropped && DriverValues.areAwaited(record.task())) {
           record = wait.sayAtOnce(record, WaitMessages.SECRET_DRIVERS);
@@ -244,7 +250,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
             prepare(task);
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when due && !record.awaitsPayloads() ->
-            step(steps.start(task, record.hasContainer(), dismissed::get));
+            step(steps.start(task, record.status(), dismissed::get));
         case TaskPlan.Look look when due -> step(steps.look(task));
         case TaskPlan.Start start -> {}
         case TaskPlan.Look look -> {}

@@ -152,7 +152,7 @@ final class TaskControllers {
       String label = container.labels().getOrDefault(TaskLabels.TASK_ID, "");
       TaskId task = new TaskId(label.isEmpty() ? "none" : label);
       if (!knows(task) && allKnown) {
-        monitor.tell(new EngineMonitor.Clear(container.id()));
+        monitor.tell(new EngineMonitor.Clear(container.name()));
       } else {
         (container.running() ? running : stopped).add(task);
       }

@@ -19,6 +19,8 @@ sealed interface TaskMessage {
     LOOK,
     /** The container is running. */
     RUNS,
+    /** The container has just been started, perhaps by a user. */
+    STARTED,
     /** The task has no container. */
     ABSENT,
     /** The managers have deleted the task: stop its container and remove everything. */

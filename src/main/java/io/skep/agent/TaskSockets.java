@@ -102,7 +102,16 @@ final class TaskSockets {
 
   /** Closes and deletes the task's socket, if it has one. */
   void delete(AssignedTask task) {
-    String id = task.id().value();
+    delete(task.id().value());
+  }
+
+  /** Lets a reused container find this task's socket in the folder of its first task. */
+  void inherit(AssignedTask task, String firstTask) {
+    delete(firstTask);
+    memory.link(firstTask, task.id().value());
+  }
+
+  private void delete(String id) {
     if (api != null && memory.has(id)) {
       api.close(memory.make(id).orElseThrow().resolve(FILE));
       memory.delete(id);

@@ -165,7 +165,7 @@ final class TaskSteps {
   /** Writes the task to the store; the reports are sent after that, even if it fails. */
   CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> fresh) {
     if (fresh.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
-      outputs.failed(stored.task());
+      outputs.failed(stored.task(), stored.status());
     }
     return calls.free(() -> new Persisted(fresh, store.write(stored)));
   }
@@ -292,9 +292,12 @@ final class TaskSteps {
    * or an earlier container is in its way.
    */
   CompletableFuture<TaskMessage> start(
-      AssignedTask task, boolean created, BooleanSupplier dismissed) {
+      AssignedTask task, TaskStatus last, BooleanSupplier dismissed) {
     Callable<TaskMessage> step =
         () -> {
+          if (last.hasProcess()) {
+            return new Done(work.start(task, last));
+          }
           Optional<String> obstacle = earlier.obstacle(task);
           if (dismissed.getAsBoolean()) {
             return new Done(StepResult.NOTHING);
@@ -302,9 +305,7 @@ final class TaskSteps {
           return obstacle.isPresent()
               ? new Blocked(obstacle.get())
               : gate.start(
-                  task,
-                  () -> new Done(work.start(task, created)),
-                  why -> held(task, "starting", why));
+                  task, () -> new Done(work.start(task, last)), why -> held(task, "starting", why));
         };
     return ContainerRequest.ingressPorts(task).isEmpty()
         ? calls.run(settings.call(), step)

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 final class TaskWork {
   static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
+  /** How the error of a task begins whose container the engine could not start. */
+  static final String START_FAILED = "starting container failed: ";
+
   /** How long a container may take until it accepts connections, before it counts as running. */
   private static final Duration LISTENING = Duration.ofSeconds(2);
 
@@ -201,12 +204,16 @@ final class TaskWork {
   /**
    * Starts the container unless it was started before, and returns its state.
    *
-   * @param created whether the task is known to have had a container
+   * @param last the task's status so far
    */
-  StepResult start(AssignedTask task, boolean created) {
+  StepResult start(AssignedTask task, TaskStatus last) {
+    if (last.hasProcess()) {
+      return afterStart(task, engine.inspect(task.name()));
+    }
+    new ReusedContainer(engine, task).take();
     Optional<ContainerView> found = engine.inspect(task.name());
     return task.met().volumes().isEmpty()
-            || created
+            || last.namesContainer()
             || found.filter(ContainerView::started).isPresent()
         ? start(task, found)
         : startWithVolumes(task);
@@ -238,6 +245,9 @@ final class TaskWork {
       try {
         // The host may have restarted since the container was created.
         sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
+        ReusedContainer.firstTask(found.get()).ifPresent(first -> {
+ sockets.inherit(task, first);
+ files.inherit(task, first);});
         Optional<String> failure = DriverValues.failure(task);
         if (failure.isPresent() && files.lacks(task)) {
           throw EngineException.refused(failure.get());
@@ -256,7 +266,7 @@ final class TaskWork {
         return StepResult.of(
             taskStatuses.failed(
                 "starting",
-                "starting container failed: " + e.words(),
+                START_FAILED + e.words(),
                 engine.inspect(task.name())));
       }
       if (connected) {
@@ -264,6 +274,10 @@ final class TaskWork {
       }
       found = engine.inspect(task.name());
     }
+    return afterStart(task, found);
+  }
+
+  private StepResult afterStart(AssignedTask task, Optional<ContainerView> found) {
     if (found.isEmpty()) {
       return gone(task, "starting");
     }

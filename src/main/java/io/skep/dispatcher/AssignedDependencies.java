@@ -33,6 +33,7 @@ import io.skep.protocol.TaskDependencies;
 import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -88,7 +89,15 @@ final class AssignedDependencies {
             ? Optional.of(new ExpectedVolumes(new LocalData(view)).of(task, id))
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
-            : null);
+            : null,
+        isToStart(task) ? previousContainer(view, task) : null);
+  }
+
+  private static @Nullable String previousContainer(SwarmView view, Task task) {
+    return new SlotContainers(view)
+        .previous(task)
+        .map(previous -> previous.task().status().containerId())
+        .orElse(null);
   }
 
   /** Returns the homes of the data that the task is meant to find on its node. */

@@ -75,6 +75,11 @@ public final class LogBroker implements TaskLogs {
 
   @Override
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
+    LogWindow window = LogWindow.of(live.current(), task, options);
+    return read(window.owner(), window.options(), sink);
+  }
+
+  private AutoCloseable read(TaskId task, LogOptions options, Sink sink) {
     Optional<NodeId> node = Assignment.node(live.current(), task);
     if (node.isEmpty()) {
       waiting.execute(() -> sink.end(INCOMPLETE + "task " + task + " has not been scheduled"));

@@ -82,7 +82,10 @@ public enum Feature {
   BUILD_TAGS(
       5, "finding a build by its own tag", "it goes by its name while a manager is not upgraded"),
   /** An earlier leader would ignore it. */
-  DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move");
+  DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
+  /** An earlier node would take the container for that of its first task, and remove it. */
+  KEPT_CONTAINERS(
+      5, "restarting the same container of a Compose service", "each task gets a new one");
 
   private final int format;
   private final String title;

@@ -14,6 +14,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -29,9 +30,9 @@ import java.util.stream.LongStream;
 /**
  * Removes tasks that are no longer needed: those with desired state REMOVE once they have ended,
  * and the oldest ended ones of a slot beyond the history limit. It keeps the newest task of each
- * slot and, during an update, all tasks that the update has created, as its progress is derived
- * from them. A scheduled job keeps as many runs as the history limit says, each with its own
- * history.
+ * slot, the one whose container the next task {@linkplain SlotContainers reuses} and, during an
+ * update, all tasks that the update has created, as its progress is derived from them. A scheduled
+ * job keeps as many runs as the history limit says, each with its own history.
  */
 public final class TaskReaper implements Planner<ServiceId> {
   private final Limits limits;
@@ -66,7 +67,7 @@ public final class TaskReaper implements Planner<ServiceId> {
     for (SlotTasks slot : slots) {
       forgetRemoved(slot, draft);
       if (service != null) {
-        forgetOldest(slot, service, limit, draft);
+        forgetOldest(new SlotContainers(view), slot, service, limit, draft);
       }
     }
     return draft.done();
@@ -125,7 +126,8 @@ public final class TaskReaper implements Planner<ServiceId> {
     }
   }
 
-  private static void forgetOldest(SlotTasks slot, Service service, long limit, Plan.Draft draft) {
+  private static void forgetOldest(
+      SlotContainers containers, SlotTasks slot, Service service, long limit, Plan.Draft draft) {
     List<SlotTask> kept =
         slot.tasks().stream().filter(task -> task.task().desired() != TaskState.REMOVE).toList();
     long surplus = kept.size() - limit;
@@ -133,7 +135,7 @@ public final class TaskReaper implements Planner<ServiceId> {
       if (surplus <= 0 || task.equals(kept.getLast())) {
         return;
       }
-      if (isOver(task) && !isProgress(task, service)) {
+      if (isOver(task) && !isProgress(task, service) && !containers.isHolder(task.id())) {
         draft.tell(task.id(), new RemoveTask(), kept.getLast().entry().createdIndex());
         surplus--;
       }
@@ -166,7 +168,10 @@ public final class TaskReaper implements Planner<ServiceId> {
 
   private static Set<ServiceId> serviceOf(SwarmView view, LoggedEvent event) {
     return view.task(new TaskId(event.id()))
-        .filter(entry -> !new SlotTask(new TaskId(event.id()), entry).isWanted())
+        .filter(
+            entry ->
+                !entry.value().isWanted()
+                    || new SlotContainers(view).isHolder(new TaskId(event.id())))
         .map(entry -> Set.of(entry.value().serviceId()))
         .orElse(Set.of());
   }

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param localVolumes until it runs: the records of the volumes that it may mount on this node;
  *     null if there are none. A swarm below format 5 sets {@code homes} and {@code required}
  *     instead.
+ * @param previousContainer until it runs: the ID of the container that it reuses; null if it gets a
+ *     new one
  */
 public record TaskDependencies(
     String hostname,
@@ -47,7 +49,8 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean options,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ExpectedVolume> localVolumes) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ExpectedVolume> localVolumes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String previousContainer) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -87,6 +90,7 @@ public record TaskDependencies(
         false,
         List.of(),
         List.of(),
+        null,
         null);
   }
 
@@ -116,6 +120,7 @@ public record TaskDependencies(
         options,
         homes,
         required,
-        localVolumes);
+        localVolumes,
+        previousContainer);
   }
 }

@@ -70,7 +70,11 @@ final class PlacementRound {
       pending.hold(id);
     } else {
       switch (homing.choose(task).orElse(null)) {
-        case null -> group(id);
+        case null ->
+            containerNode(task)
+                .ifPresentOrElse(
+                    node -> reserve(id, ResourceDemand.of(TaskGroup.of(task)), node),
+                    () -> group(id));
         case Homing.Return(NodeInfo node) ->
             reserve(id, ResourceDemand.of(TaskGroup.of(task)), node);
         case Homing.Wait wait -> waitForData(id, wait);
@@ -80,6 +84,16 @@ final class PlacementRound {
         }
       }
     }
+  }
+
+  /** Returns the node of the container that the task would reuse, if it is healthy and fits. */
+  Optional<NodeInfo> containerNode(Task task) {
+    TaskGroup group = TaskGroup.of(task);
+    return turnover
+        .containerNode(task, node -> failures.penalty(node, group.key(), homing.now()) > 0)
+        .map(nodes::get)
+        .filter(node -> !volumes(task).applies() && ConditionFilter.of(group).isHealthy(node))
+        .filter(node -> Pipeline.of(group).fits(node));
   }
 
   /** Whether a task that should start first can get its cluster volumes only from the old one. */

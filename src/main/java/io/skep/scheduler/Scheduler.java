@@ -259,10 +259,14 @@ public final class Scheduler {
         withVolumes(
             verdicts(TaskGroup.of(task), usual, now), VolumeFilter.of(homing.volumes(), task));
     return switch (homing.choose(task).orElse(null)) {
-      case Homing.Return home -> Verdicts.boundTo(home.node().id(), verdicts);
-      case Homing.Wait wait -> Verdicts.boundTo(wait.node(), verdicts);
+      case Homing.Return home -> Verdicts.boundTo(home.node().id(), "volume", verdicts);
+      case Homing.Wait wait -> Verdicts.boundTo(wait.node(), "volume", verdicts);
       case Homing.Leave leave -> verdicts;
-      case null -> verdicts;
+      case null ->
+          new PlacementRound(pending, failures, slots, homing)
+              .containerNode(task)
+              .map(node -> Verdicts.boundTo(node.id(), "container", verdicts))
+              .orElse(verdicts);
     };
   }
 

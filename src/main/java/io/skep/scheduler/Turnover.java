@@ -9,12 +9,14 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SickNodes;
+import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Relates pending tasks to the earlier tasks of their slots, for one round. The commands of a plan
@@ -78,6 +80,24 @@ final class Turnover {
         .map(Versioned::value)
         .filter(old -> old.spec().forceUpdate() == task.spec().forceUpdate())
         .map(Task::nodeId);
+  }
+
+  /**
+   * Returns the node with the container that the task would {@linkplain SlotContainers reuse}. The
+   * task stays there however often it crashes, but leaves a node that keeps rejecting it.
+   *
+   * @param hasFailures whether the service has failed repeatedly on a node
+   */
+  Optional<NodeId> containerNode(Task task, Predicate<NodeId> hasFailures) {
+    boolean wasRejected =
+        Optional.ofNullable(task.replaces())
+            .flatMap(view::task)
+            .filter(old -> old.value().state() == TaskState.REJECTED)
+            .isPresent();
+    return new SlotContainers(view)
+        .previous(task)
+        .map(previous -> previous.task().nodeId())
+        .filter(node -> !isRebalanced(task) && !(wasRejected && hasFailures.test(node)));
   }
 
   /** Whether a rebalance has created the task. */

@@ -95,13 +95,14 @@ final class Verdicts {
   }
 
   /** Adds the check that only the node with the task's data passes, and puts that node first. */
-  static List<Verdict> boundTo(NodeId home, List<Verdict> verdicts) {
+  static List<Verdict> boundTo(NodeId home, String kept, List<Verdict> verdicts) {
     return verdicts.stream()
         .map(
             each ->
                 each.and(
                     new Verdict.Check(
-                        "data", each.node().equals(home) ? null : "its volume is on another node")))
+                        "data",
+                        each.node().equals(home) ? null : "its " + kept + " is on another node")))
         .sorted(Comparator.comparing(each -> !each.node().equals(home)))
         .toList();
   }

@@ -163,9 +163,9 @@ final class PayloadFilesTest {
     Path secret = folder.resolve("memory").resolve("t1").resolve("0");
 
     work.create(task);
-    work.start(task, true);
+    work.start(task, task.status());
     engine.crash(task.name(), 1);
-    work.look(task);
+    work.look(task, task.status());
     work.shutDown(task);
     work.clear(task);
     assertThat(secret).hasContent("hidden");

@@ -312,8 +312,11 @@ public final class SteppedAgent {
 
   private List<TaskStatus> start(TaskRecord record) {
     Supplier<List<TaskStatus>> step =
-        () -> result(record, work.start(record.task(), record.hasContainer()));
+        () -> result(record, work.start(record.task(), record.status()));
     AssignedTask task = record.task();
+    if (record.status().hasProcess()) {
+      return step.get();
+    }
     List<ContainerSummary> containers = OneWriter.applies(task) ? engine.list(Map.of()) : List.of();
     return new OneWriter(id -> isWanted(new TaskId(id)), Set.of())
         .obstacle(task, containers)

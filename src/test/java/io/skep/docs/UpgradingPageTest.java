@@ -90,6 +90,7 @@ final class UpgradingPageTest {
       case PULLS_AHEAD -> "deployments.md#images-are-pulled-ahead";
       case CONTAINER_OPTIONS -> "compose-files.md#container-options";
       case COMPOSE_CHECKS -> "compose-files.md#health-checks";
+      case KEPT_CONTAINERS -> "compose-files.md#restarts";
       case USAGE -> "health.md#usage-samples";
       case HOST_MTU -> "networks.md#mtu";
       case TASK_WAYS -> "networks.md#diagnostics";

@@ -1,17 +1,20 @@
 package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Parses the engine's JSON descriptions of containers. */
@@ -27,9 +30,12 @@ final class ContainerReader {
     return new ContainerView(
         json.path("Id").asText(),
         json.path("Name").asText().replaceFirst("^/", ""),
-        labels(config.path("Labels")),
+        TaskLabels.current(json.path("Name"), config.path("Labels")),
         phase(state.path("Status").asText()),
-        !NEVER.equals(state.path("StartedAt").asText(NEVER)),
+        Optional.of(state.path("StartedAt").asText(NEVER))
+            .filter(time -> !time.equals(NEVER))
+            .map(Instant::parse)
+            .orElse(null),
         health(state.path("Health").path("Status").asText("none")),
         state.path("Pid").asLong(),
         state.path("ExitCode").asLong(),
@@ -60,7 +66,7 @@ final class ContainerReader {
         json.path("Id").asText(),
         named(json).name(),
         json.path("Image").asText(),
-        labels(json.path("Labels")),
+        labels(json),
         phase(json.path("State").asText()) == Phase.RUNNING,
         json.path("Mounts")
             .valueStream()
@@ -101,10 +107,9 @@ final class ContainerReader {
     };
   }
 
-  private static Map<String, String> labels(JsonNode object) {
-    Map<String, String> labels = new TreeMap<>();
-    object.properties().forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-    return labels;
+  /** Returns the {@linkplain TaskLabels#current current} labels of a listed container. */
+  static Map<String, String> labels(JsonNode listed) {
+    return TaskLabels.current(TextNode.valueOf(named(listed).name()), listed.path("Labels"));
   }
 
   private static List<PortConfig> ports(JsonNode byTarget) {

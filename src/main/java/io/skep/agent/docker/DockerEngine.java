@@ -33,6 +33,7 @@ import io.skep.model.UrlText;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.GenericResource;
@@ -42,13 +43,13 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Docker Engine, reached over a unix socket or TCP. Thread-safe. */
@@ -57,7 +58,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       "{\"type\":[\"container\"],\"label\":[\""
           + TaskLabels.TASK_ID
           + "\"],"
-          + "\"event\":[\"die\",\"oom\",\"destroy\",\"health_status\"]}";
+          + "\"event\":[\"start\",\"die\",\"oom\",\"destroy\",\"health_status\"]}";
 
   private final EngineApi api;
   private final VolumeStore volumes;
@@ -344,6 +345,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public void reuse(String earlier, String name) {
+    api.requireListening();
+    made.alone(() -> new ContainerReuse(api, this).reuse(earlier, name));
+  }
+
+  @Override
   public void start(String container) {
     api.requireListening();
     api.post(path(container, "/start"), QueryString.NONE, null);
@@ -413,10 +420,27 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         labels.entrySet().stream()
             .map(label -> text(label.getKey(), label.getValue()))
             .collect(Collectors.joining(",", "{\"label\":[", "]}"));
-    List<ContainerSummary> found = new ArrayList<>();
-    api.get("/containers/json", QueryString.of("all", 1).and("filters", wanted))
-        .forEach(each -> found.add(ContainerReader.listed(each)));
-    return found;
+    String task = labels.get(TaskLabels.TASK_ID);
+    if (task == null) {
+      return list(wanted);
+    }
+    // The engine knows only the first task of a reused container by label.
+    return Stream.of(wanted, EngineNetworks.filter("name", "\\." + task + "$"))
+        .map(
+            filter ->
+                list(filter).stream()
+                    .filter(it -> it.label(TaskLabels.TASK_ID).equals(task))
+                    .toList())
+        .filter(found -> !found.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private List<ContainerSummary> list(String filters) {
+    return api.get("/containers/json", QueryString.of("all", 1).and("filters", filters))
+        .valueStream()
+        .map(ContainerReader::listed)
+        .toList();
   }
 
   private static String text(String key, @Nullable String value) {
@@ -441,9 +465,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
         JsonNode actor = event.path("Actor");
-        String task = actor.path("Attributes").path(TaskLabels.TASK_ID).asText();
+        String task = TaskLabels.taskId(actor.at("/Attributes/name"), actor.path("Attributes"));
         String action = event.path("Action").asText();
-        watcher.event(new EngineEvent(actor.path("ID").asText(), task, action));
+        // Only a container with Compose's rules is expected to start twice.
+        if (!action.equals("start") || actor.path("Attributes").has(ComposeService.LABEL)) {
+          watcher.event(new EngineEvent(actor.path("ID").asText(), task, action));
+        }
       }
     } catch (JsonProcessingException e) {
       throw EngineException.unavailable("engine: an event that is no JSON", e);

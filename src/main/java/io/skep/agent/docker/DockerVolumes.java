@@ -101,7 +101,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
           found.add(
               new VolumeSurvey.User(
                   ContainerReader.named(container).name(),
-                  container.path("Labels").path(TaskLabels.TASK_ID).asText(),
+                  ContainerReader.labels(container).getOrDefault(TaskLabels.TASK_ID, ""),
                   container.path("State").asText().matches("running|paused|restarting"),
                   mounts.stream().anyMatch(mount -> mount.path("RW").asBoolean())));
         }

@@ -112,7 +112,7 @@ record InventoryReader(EngineApi api, boolean local) {
     // An image that Compose has built passes its project's labels on to every container.
     boolean isOfProject =
         labels.path(COMPOSE + "oneoff").asText().equals("False")
-            && !name.equals(labels.path(TaskLabels.TASK_NAME).asText());
+            && !name.equals(ContainerReader.labels(listed).get(TaskLabels.TASK_NAME));
     String slot =
         isOfProject
             ? labels.path(COMPOSE + "container-number").asText()

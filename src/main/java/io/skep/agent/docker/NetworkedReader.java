@@ -145,7 +145,7 @@ final class NetworkedReader {
         new NetworkedContainer(
             json.path("Id").asText(),
             json.path("Names").path(0).asText().replaceFirst("^/", ""),
-            labels.path(TaskLabels.TASK_ID).asText(""),
+            ContainerReader.labels(json).getOrDefault(TaskLabels.TASK_ID, ""),
             details.pid(),
             addresses,
             addresses6,

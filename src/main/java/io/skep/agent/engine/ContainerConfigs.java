@@ -18,7 +18,7 @@ public final class ContainerConfigs {
         .path("Labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-    return new VolumeWriter(name, labels, program(config, ""));
+    return new VolumeWriter(name, TaskLabels.current(name, labels), program(config, ""));
   }
 
   /** Returns the program, with the ID of its image if that is known. */

@@ -3,13 +3,15 @@ package io.skep.agent.engine;
 import io.skep.model.Immutable;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.PortConfig;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current state of a container on the engine.
  *
- * @param started whether the container was ever started; if so, it must not be started again
+ * @param startedAt when the container was last started; null if never
  * @param pid process id of its first process, 0 if it is not running
  * @param error the engine's message if it could not be started, or empty
  * @param tty whether it has a TTY, so that its output is a single raw stream
@@ -23,7 +25,7 @@ public record ContainerView(
     String name,
     Map<String, String> labels,
     Phase phase,
-    boolean started,
+    @Nullable Instant startedAt,
     Health health,
     long pid,
     long exitCode,
@@ -57,6 +59,16 @@ public record ContainerView(
     STARTING,
     HEALTHY,
     UNHEALTHY
+  }
+
+  /**
+   * Whether it is known to have been started for its present task; if so, it must not be started
+   * again. A reused container that has ended shows only that some task has started it.
+   */
+  public boolean started() {
+    return labels.containsKey(TaskLabels.FIRST_TASK_ID)
+        ? phase == Phase.RUNNING
+        : startedAt != null;
   }
 
   /** The container's part of the task status. */

@@ -55,6 +55,13 @@ public interface Engine {
    */
   String create(ContainerRequest request);
 
+  /**
+   * Puts the stopped container of an earlier task in the place of a task's new one: it gets the
+   * name and the networks of the new one, which is removed. Changes nothing if the two differ in a
+   * setting that an engine cannot change.
+   */
+  void reuse(String earlier, String name);
+
   /** Starts a container; does nothing if it is running. */
   void start(String container);
 
@@ -84,6 +91,7 @@ public interface Engine {
 
   /**
    * Lists all containers, running or not, that have all of these labels; null matches any value.
+   * Labels are the {@linkplain TaskLabels#current current} ones, here and in {@link #inspect}.
    */
   List<ContainerSummary> list(Map<String, @Nullable String> labels);
 

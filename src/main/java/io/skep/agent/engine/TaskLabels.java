@@ -1,5 +1,7 @@
 package io.skep.agent.engine;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.protocol.AssignedTask;
 import java.util.Map;
@@ -67,7 +69,43 @@ public final class TaskLabels {
   /** On a container whose service keeps its image: the name, and the count of forced updates. */
   public static final String KEPT_IMAGE = "io.skep.kept-image";
 
+  /** Only in the result of {@link #current}: the task for which a reused container was created. */
+  public static final String FIRST_TASK_ID = "io.skep.first-task.id";
+
   private TaskLabels() {}
+
+  /**
+   * Returns the labels of a container with the ID and the name of the task that has it now. Labels
+   * cannot change, so a container that a later task of its slot reuses only gets that task's name.
+   */
+  public static Map<String, String> current(String container, Map<String, String> labels) {
+    String first = labels.getOrDefault(TASK_NAME, "");
+    String slot = first.substring(0, first.lastIndexOf('.') + 1);
+    if (slot.isEmpty()
+        || container.equals(first)
+        || !labels.containsKey(ComposeService.LABEL)
+        || !container.startsWith(slot)
+        || !container.substring(slot.length()).matches("[a-z0-9]+")) {
+      return labels;
+    }
+    Map<String, String> current = new TreeMap<>(labels);
+    current.put(FIRST_TASK_ID, first.substring(slot.length()));
+    current.put(TASK_ID, container.substring(slot.length()));
+    current.put(TASK_NAME, container);
+    return current;
+  }
+
+  /** Like {@link #current(String, Map)}, for the name and the labels in the engine's JSON. */
+  public static Map<String, String> current(JsonNode name, JsonNode labels) {
+    Map<String, String> all = new TreeMap<>();
+    labels.properties().forEach(label -> all.put(label.getKey(), label.getValue().asText()));
+    return current(name.asText().replaceFirst("^/", ""), all);
+  }
+
+  /** Returns the task that has a container now; empty if it is no task's. */
+  public static String taskId(JsonNode name, JsonNode labels) {
+    return current(name, labels).getOrDefault(TASK_ID, "");
+  }
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */
   public static Map<String, String> of(AssignedTask task, ContainerSpec spec) {

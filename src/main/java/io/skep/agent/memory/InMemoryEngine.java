@@ -84,9 +84,7 @@ public final class InMemoryEngine implements Engine {
         .map(
             it ->
                 new VolumeWriter(
-                    container,
-                    it.request.labels(),
-                    io.skep.model.data.Program.of(it.request.spec())));
+                    container, it.labels(), io.skep.model.data.Program.of(it.request.spec())));
   }
 
   @Override
@@ -198,7 +196,7 @@ public final class InMemoryEngine implements Engine {
     MemoryContainer there = containers.get(request.name());
     if (there != null) {
       String task = request.labels().getOrDefault(TaskLabels.TASK_ID, "");
-      if (!task.equals(there.request.labels().get(TaskLabels.TASK_ID))) {
+      if (!task.equals(there.labels().get(TaskLabels.TASK_ID))) {
         throw EngineException.conflict("the name " + request.name() + " is in use");
       }
       return there.id;
@@ -220,6 +218,21 @@ public final class InMemoryEngine implements Engine {
                     .writableVolumes()
                     .forEach(name -> store.create(name, Map.of(), Map.of())));
     return fresh.id;
+  }
+
+  @Override
+  public void reuse(String earlier, String name) {
+    run(
+        Operation.CREATE,
+        name,
+        () ->
+            find(earlier)
+                .ifPresent(
+                    container -> {
+                      containers.remove(container.name);
+                      container.name = name;
+                      containers.put(name, container);
+                    }));
   }
 
   @Override
@@ -263,7 +276,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   private void end(MemoryContainer container, long code) {
-    String error = stuck.get(container.request.name());
+    String error = stuck.get(container.name);
     if (error != null) {
       throw EngineException.refused(error);
     }
@@ -282,7 +295,7 @@ public final class InMemoryEngine implements Engine {
             find(container)
                 .ifPresent(
                     each -> {
-                      containers.remove(each.request.name());
+                      containers.remove(each.name);
                       tell(each, "destroy");
                     }));
   }
@@ -328,12 +341,12 @@ public final class InMemoryEngine implements Engine {
 
   private Optional<MemoryContainer> find(String nameOrId) {
     return containers.values().stream()
-        .filter(each -> each.id.equals(nameOrId) || each.request.name().equals(nameOrId))
+        .filter(each -> each.id.equals(nameOrId) || each.name.equals(nameOrId))
         .findFirst();
   }
 
   private void tell(MemoryContainer container, String action) {
-    String task = container.request.labels().getOrDefault(TaskLabels.TASK_ID, "");
+    String task = container.labels().getOrDefault(TaskLabels.TASK_ID, "");
     feed.tell(new EngineEvent(container.id, task, action));
   }
 

@@ -41,6 +41,7 @@ final class MemoryContainer {
   final String id;
   final ContainerRequest request;
   final Program program;
+  String name;
   Phase phase = Phase.CREATED;
   Health health;
   @Nullable Ending ending;
@@ -52,6 +53,7 @@ final class MemoryContainer {
   MemoryContainer(String id, ContainerRequest request, Program program) {
     this.id = id;
     this.request = request;
+    this.name = request.name();
     this.program = program;
     this.health = program.healthAfter() == null ? Health.NONE : Health.STARTING;
   }
@@ -67,6 +69,9 @@ final class MemoryContainer {
     if (phase != Phase.RUNNING) {
       phase = Phase.RUNNING;
       startedAt = now;
+      exitCode = 0;
+      ending = null;
+      health = health == Health.NONE ? health : Health.STARTING;
     }
     return Optional.empty();
   }
@@ -112,11 +117,15 @@ final class MemoryContainer {
     return List.copyOf(lines);
   }
 
+  Map<String, String> labels() {
+    return TaskLabels.current(name, request.labels());
+  }
+
   boolean has(Map<String, @Nullable String> labels) {
     return labels.entrySet().stream()
         .allMatch(
             label -> {
-              String value = request.labels().get(label.getKey());
+              String value = labels().get(label.getKey());
               return value != null && (label.getValue() == null || value.equals(label.getValue()));
             });
   }
@@ -125,9 +134,9 @@ final class MemoryContainer {
     List<Mount> mounts = Objects.requireNonNullElse(request.spec().mounts(), List.of());
     return new ContainerSummary(
         id,
-        request.name(),
+        name,
         Objects.requireNonNullElse(request.spec().image(), ""),
-        request.labels(),
+        labels(),
         phase == Phase.RUNNING,
         mounts.stream()
             .filter(mount -> "volume".equals(mount.type()) && !mount.readOnly())
@@ -137,22 +146,22 @@ final class MemoryContainer {
 
   /** Returns it as a user of a volume, if it mounts that. */
   Optional<VolumeSurvey.User> user(String volume) {
-    String task = request.labels().getOrDefault(TaskLabels.TASK_ID, "");
+    String task = labels().getOrDefault(TaskLabels.TASK_ID, "");
     boolean writes = summary().writableVolumes().contains(volume);
     return Objects.requireNonNullElse(request.spec().mounts(), List.<Mount>of()).stream()
         .filter(mount -> volume.equals(mount.source()))
         .findAny()
-        .map(_ -> new VolumeSurvey.User(request.name(), task, phase == Phase.RUNNING, writes));
+        .map(_ -> new VolumeSurvey.User(name, task, phase == Phase.RUNNING, writes));
   }
 
   ContainerView view() {
     boolean running = phase == Phase.RUNNING;
     return new ContainerView(
         id,
-        request.name(),
-        request.labels(),
+        name,
+        labels(),
         phase,
-        startedAt != null,
+        startedAt,
         health,
         running ? PID : 0,
         exitCode,

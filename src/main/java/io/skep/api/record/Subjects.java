@@ -62,7 +62,7 @@ final class Subjects {
 
   private static Subject container(JsonNode shown) {
     JsonNode labels = shown.path("Config").path("Labels");
-    String task = labels.path(TaskLabels.TASK_ID).asText();
+    String task = TaskLabels.taskId(shown.path("Name"), labels);
     String name = shown.path("Name").asText().replaceFirst("^/", "");
     String id = shown.path("Id").asText();
     // An image that was committed from a task gives its labels to plain containers.

@@ -5,6 +5,7 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.model.socket.SocketPaths;
 import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -41,8 +42,22 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
     return container
         .path("Mounts")
         .valueStream()
-        .filter(mount -> SocketPaths.same(mount.path("Source").asText(), socket.toString()))
+        .filter(mount -> leadsTo(mount.path("Source").asText(), socket))
         .toList();
+  }
+
+  /** A reused container names the socket of its task through a link to the task's folder. */
+  private static boolean leadsTo(String source, Path socket) {
+    Path folder = socket.getParent();
+    Path named = source.endsWith("/" + socket.getFileName()) ? Path.of(source).getParent() : null;
+    try {
+      return SocketPaths.same(source, socket.toString())
+          || (named != null
+              && Files.isSymbolicLink(named)
+              && named.resolveSibling(Files.readSymbolicLink(named)).equals(folder));
+    } catch (IOException _) {
+      return false; // The link has gone with its task.
+    }
   }
 
   private void renewAll(Set<Path> sockets, OnFailure onFailure)

@@ -156,6 +156,11 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
+  public void reuse(String earlier, String name) {
+    engine.reuse(earlier, name);
+  }
+
+  @Override
   public void stopInItsOwnTime(String container) {
     engine.stopInItsOwnTime(container);
   }

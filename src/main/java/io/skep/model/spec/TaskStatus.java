@@ -152,8 +152,18 @@ public record TaskStatus(
 
   /** Whether it names a container. */
   public boolean namesContainer() {
+    return !containerId().isEmpty();
+  }
+
+  /** Returns the ID of the task's container; empty if it has none. */
+  public String containerId() {
     String id = containerStatus == null ? null : containerStatus.containerId();
-    return id != null && !id.isEmpty();
+    return id == null ? "" : id;
+  }
+
+  /** Whether the task's container was running at the time of this status. */
+  public boolean hasProcess() {
+    return containerStatus != null && containerStatus.pid() != 0;
   }
 
   /** Returns this status with what has ended the container. */

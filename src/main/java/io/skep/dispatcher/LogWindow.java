@@ -1,0 +1,52 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.TaskId;
+import io.skep.protocol.LogOptions;
+import io.skep.state.SlotContainers;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The part of a container's log that one task has written. Tasks that {@linkplain SlotContainers
+ * share a container} divide its log at the times at which they ended.
+ *
+ * @param owner the task under which the node knows the container now
+ */
+record LogWindow(TaskId owner, LogOptions options) {
+  static LogWindow of(SwarmView view, TaskId id, LogOptions asked) {
+    SlotContainers containers = new SlotContainers(view);
+    TaskId owner = containers.owner(id);
+    Optional<Task> task = view.task(id).map(Versioned::value);
+    Optional<Instant> begin =
+        task.flatMap(containers::previous)
+            .filter(previous -> containers.owner(previous.id()).equals(owner))
+            .flatMap(previous -> end(previous.task()))
+            .map(time -> time.plusNanos(1));
+    Optional<Instant> end = task.filter(_ -> !owner.equals(id)).flatMap(LogWindow::end);
+    if (!owner.equals(id) && end.isEmpty()) {
+      return new LogWindow(id, asked); // Until its end is known, its lines count as the owner's.
+    }
+    return new LogWindow(
+        owner,
+        new LogOptions(
+            asked.stdout(),
+            asked.stderr(),
+            asked.follow() && end.isEmpty(),
+            Stream.concat(Stream.ofNullable(asked.since()), begin.stream())
+                .max(Instant::compareTo)
+                .orElse(null),
+            Stream.concat(Stream.ofNullable(asked.until()), end.stream())
+                .min(Instant::compareTo)
+                .orElse(null),
+            asked.tail(),
+            asked.details()));
+  }
+
+  private static Optional<Instant> end(Task task) {
+    return Optional.ofNullable(task.status().timestamp()).filter(_ -> task.state().isTerminal());
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.state;
+
+import io.skep.entity.task.Task;
+import io.skep.model.Feature;
+import io.skep.model.OneOff;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.RestartLabel;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SlotHistory.Entry;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which tasks share a container. A task with Compose's rules reuses the container of the
+ * last task that ran in its slot, if spec and node are the same, because Compose restarts a
+ * container with its files.
+ */
+public record SlotContainers(SwarmView view) {
+  /** Whether the task may reuse a container, and pass its own on. */
+  public boolean appliesTo(Task task) {
+    // The paths of cluster volumes differ from task to task.
+    return ComposeService.is(task.spec())
+        && view.allows(Feature.KEPT_CONTAINERS)
+        && !OneOff.is(task.serviceId())
+        && task.volumes().isEmpty();
+  }
+
+  /**
+   * Returns the task whose container this one reuses if it runs on that task's node.
+   *
+   * @param task may be without a node
+   */
+  public Optional<Entry> previous(Task task) {
+    if (!appliesTo(task)) {
+      return Optional.empty();
+    }
+    List<Entry> slot = slotOf(task);
+    return holder(slot.stream().takeWhile(each -> !each.task().equals(task)).toList())
+        .filter(it -> !it.task().isRunnable() && hasSameSpec(it.task(), task))
+        .filter(it -> task.nodeId() == null || task.nodeId().equals(it.task().nodeId()));
+  }
+
+  /** Whether the task has the container that a later task of its slot would reuse. */
+  public boolean isHolder(TaskId id) {
+    Task task = view.task(id).orElseThrow().value();
+    return appliesTo(task) && holder(slotOf(task)).filter(it -> it.id().equals(id)).isPresent();
+  }
+
+  /** Returns the task that has this task's container now, which may be the same. */
+  public TaskId owner(TaskId id) {
+    return view.task(id)
+        .map(Versioned::value)
+        .filter(this::appliesTo)
+        .flatMap(task -> lastWithContainerOf(task, slotOf(task)))
+        .map(Entry::id)
+        .orElse(id);
+  }
+
+  /** Returns the tasks in the slot of this one, the oldest first. */
+  List<Entry> slotOf(Task task) {
+    Slot slot = Slot.of(view, task);
+    return view.tasksOf(task.serviceId()).stream()
+        .flatMap(
+            id ->
+                view
+                    .task(id)
+                    .filter(it -> it.value().slot() == task.slot())
+                    .map(it -> new Entry(id, it.value(), it.createdIndex()))
+                    .stream())
+        .filter(each -> Slot.of(view, each.task()).equals(slot))
+        .sorted(Comparator.comparingLong(Entry::created))
+        .toList();
+  }
+
+  /** A task that was shut down may have started too, which only its container's ID shows. */
+  private static Optional<Entry> holder(List<Entry> tasks) {
+    return tasks.reversed().stream()
+        .filter(each -> hasStarted(each.task()))
+        .findFirst()
+        .or(
+            () ->
+                tasks.reversed().stream()
+                    .filter(each -> each.task().status().namesContainer())
+                    .findFirst())
+        .flatMap(last -> lastWithContainerOf(last.task(), tasks))
+        .filter(it -> it.task().desired() != TaskState.REMOVE);
+  }
+
+  private static Optional<Entry> lastWithContainerOf(Task task, List<Entry> tasks) {
+    String container = task.status().containerId();
+    return tasks.reversed().stream()
+        .filter(
+            each -> !container.isEmpty() && each.task().status().containerId().equals(container))
+        .findFirst();
+  }
+
+  private static boolean hasStarted(Task task) {
+    return task.runningAt() != null
+        || task.state() == TaskState.FAILED
+        || task.state() == TaskState.COMPLETE
+        || task.status().hasProcess();
+  }
+
+  /** A forced update asks for a new container, unless it is a restart or the rollback of one. */
+  private static boolean hasSameSpec(Task earlier, Task task) {
+    Task moreForced = earlier.spec().forceUpdate() > task.spec().forceUpdate() ? earlier : task;
+    return earlier.spec().equals(task.spec())
+        || (RestartLabel.marks(moreForced.serviceLabels(), moreForced.spec())
+            && earlier.spec().withForceUpdate(task.spec().forceUpdate()).equals(task.spec()));
+  }
+}
