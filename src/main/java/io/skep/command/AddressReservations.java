@@ -29,6 +29,7 @@ import io.skep.model.spec.node.HostRoute;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.Endpoints;
 import io.skep.state.FixedAddresses;
+import io.skep.state.SlotAddresses;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -123,7 +124,13 @@ final class AddressReservations {
                 ? Optional.empty()
                 : FixedAddresses.in(view.shared(), task.spec(), network);
         Optional<AllocatedAddress> next =
-            fixed.or(() -> view.shared().addresses().next(network, takenFrom(owner), now));
+            fixed
+                .or(
+                    () ->
+                        Optional.ofNullable(task)
+                            .flatMap(it -> new SlotAddresses(view).inherited(it, network))
+                            .filter(takenFrom(owner).negate()))
+                .or(() -> view.shared().addresses().next(network, takenFrom(owner), now));
         if (next.isEmpty() && !view.shared().ingress().equals(Optional.of(network))) {
           return refused(noneLeft(view, network));
         }

@@ -33,6 +33,7 @@ import io.skep.protocol.TaskDependencies;
 import io.skep.state.ExpectedVolumes;
 import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SlotAddresses;
 import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -90,6 +91,7 @@ final class AssignedDependencies {
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
             : null,
+        new SlotAddresses(view).appliesTo(task),
         isToStart(task) ? previousContainer(view, task) : null);
   }
 

@@ -14,6 +14,7 @@ import io.skep.model.TaskId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.address.ContainerEndpoint;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.IpBlock;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.PortConfig;
@@ -31,6 +32,7 @@ import io.skep.state.FixedAddresses;
 import io.skep.state.LoggedEvent;
 import io.skep.state.NetworkAddresses;
 import io.skep.state.SharedObjects;
+import io.skep.state.SlotAddresses;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -97,6 +99,7 @@ public final class NetworkFeed {
     Parts parts = new Parts();
     Set<String> seen = new HashSet<>();
     Set<NetworkId> networks = new LinkedHashSet<>();
+    Set<ServiceId> services = new LinkedHashSet<>();
     Set<TaskId> tasks = new LinkedHashSet<>();
     for (LoggedEvent event : events) {
       String id = event.id();
@@ -117,11 +120,20 @@ public final class NetworkFeed {
           }
         }
         case NETWORK -> networks.add(new NetworkId(id));
-        case SERVICE -> {
-          ServiceId service = new ServiceId(id);
-          parts.add(id, service(before, service), service(after, service), parts.services::add);
+        case SERVICE -> services.add(new ServiceId(id));
+        case TASK -> {
+          tasks.add(new TaskId(id));
+          after
+              .task(new TaskId(id))
+              .or(() -> before.task(new TaskId(id)))
+              .map(Versioned::value)
+              .filter(task -> ComposeService.is(task.spec()))
+              .ifPresent(
+                  task -> {
+                    services.add(task.serviceId());
+                    tasks.addAll(new SlotAddresses(after).sharers(task));
+                  });
         }
-        case TASK -> tasks.add(new TaskId(id));
         case SWARM -> {
           if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
             after.nodes().keySet().forEach(each -> node(after, each).ifPresent(parts.nodes::add));
@@ -148,6 +160,8 @@ public final class NetworkFeed {
       parts.add(id.value(), network(before, id), network(after, id), parts.networks::add);
       parts.containers(containers(before, id), containers(after, id));
     }
+    services.forEach(
+        id -> parts.add(id.value(), service(before, id), service(after, id), parts.services::add));
     tasks.addAll(UnreadyTasks.beside(before, after, tasks));
     tasks.forEach(id -> parts.add(id.value(), task(before, id), task(after, id), parts.tasks::add));
     return parts.update(after, false);
@@ -261,7 +275,7 @@ public final class NetworkFeed {
     ServiceAddresses addresses = all.of(id).orElse(ServiceAddresses.NONE);
     Map<String, String> vips = new TreeMap<>();
     for (AllocatedAddress vip : addresses.virtualIps()) {
-      if (vip.address() != null) {
+      if (vip.address() != null && !new SlotAddresses(view).isOfTask(id, vip)) {
         vips.put(vip.network().value(), vip.ip());
       }
     }
@@ -271,7 +285,8 @@ public final class NetworkFeed {
     for (NetworkAttachment each : Endpoints.networks(spec)) {
       NetworkId network = Endpoints.idOf(each.target(), view.shared());
       if (network != null && all.of(network).isPresent()) {
-        aliases.put(network.value(), Objects.requireNonNullElse(each.aliases(), List.<String>of()));
+        aliases.put(
+            network.value(), TaskNames.ofService(spec, each, vips.containsKey(network.value())));
       }
     }
     List<PortConfig> ports = addresses.ports().stream().filter(Endpoints::isIngress).toList();
@@ -298,11 +313,13 @@ public final class NetworkFeed {
   private static Optional<TaskEndpoint> task(SwarmView view, TaskId id) {
     Task task = view.task(id).map(Versioned::value).orElse(null);
     NodeId node = task == null ? null : task.nodeId();
-    if (task == null || node == null || task.heldAddresses().isEmpty()) {
+    List<AllocatedAddress> reachable =
+        task == null ? List.of() : new SlotAddresses(view).reachable(id, task);
+    if (task == null || node == null || reachable.isEmpty()) {
       return Optional.empty();
     }
     Map<String, String> addresses = new TreeMap<>();
-    for (AllocatedAddress each : task.heldAddresses()) {
+    for (AllocatedAddress each : reachable) {
       if (each.address() != null) {
         addresses.put(each.network().value(), each.ip());
       }

@@ -1,9 +1,15 @@
 package io.skep.dispatcher;
 
 import io.skep.entity.task.Task;
+import io.skep.model.Immutable;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.node.NodeDescription;
@@ -12,10 +18,14 @@ import io.skep.model.template.SpecTemplates;
 import io.skep.model.template.TaskContext;
 import io.skep.model.template.TemplateException;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.state.SlotAddresses;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** The names by which other containers find the container of a task. */
 final class TaskNames {
@@ -35,6 +45,7 @@ final class TaskNames {
     List<String> names = new ArrayList<>();
     if (task.desired() != TaskState.READY) {
       hostname(view, id, task, node).ifPresent(names::add);
+      names.addAll(underCompose(view, task));
     }
     ContainerStatus status = task.status().containerStatus();
     String container = status == null || status.pid() == 0 ? null : status.containerId();
@@ -43,6 +54,52 @@ final class TaskNames {
     }
     names.removeIf(String::isEmpty);
     return names;
+  }
+
+  /**
+   * Returns the aliases of a service in a network. The name of its first container stands for that
+   * one alone as soon as the tasks are found at their own addresses.
+   */
+  static List<String> ofService(ServiceSpec spec, NetworkAttachment network, boolean hasVirtualIp) {
+    List<String> aliases =
+        new ArrayList<>(Objects.requireNonNullElse(network.aliases(), List.of()));
+    TaskSpec task = spec.taskTemplate();
+    if (!hasVirtualIp
+        && task != null
+        && ComposeService.is(task)
+        && spec.replicas().orElse(1L) > 1) {
+      ComposeService.containerName(
+              String.valueOf(spec.name()), Immutable.sortedOrEmpty(spec.labels()), task, 1)
+          .ifPresent(aliases::remove);
+    }
+    return aliases;
+  }
+
+  /**
+   * Returns the name that Compose gives the container. A task at its own address also has the
+   * aliases of its service before it is ready, so that its program can bind to them.
+   */
+  private static List<String> underCompose(SwarmView view, Task task) {
+    if (!ComposeService.is(task.spec()) || OneOff.is(task.serviceId())) {
+      return List.of();
+    }
+    Set<String> names = new LinkedHashSet<>();
+    if (new SlotAddresses(view).appliesTo(task)) {
+      List<List<String>> byNetwork =
+          Objects.requireNonNullElse(task.spec().networks(), List.<NetworkAttachment>of()).stream()
+              .map(network -> Objects.requireNonNullElse(network.aliases(), List.<String>of()))
+              .toList();
+      byNetwork.forEach(names::addAll);
+      byNetwork.forEach(names::retainAll);
+      containerName(task, 1).ifPresent(names::remove);
+    }
+    containerName(task, task.slot()).ifPresent(names::add);
+    return List.copyOf(names);
+  }
+
+  private static Optional<String> containerName(Task task, long slot) {
+    return ComposeService.containerName(
+        task.serviceName(), task.serviceLabels(), task.spec(), slot);
   }
 
   private static Optional<String> hostname(SwarmView view, TaskId id, Task task, NodeId node) {

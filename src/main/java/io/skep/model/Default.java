@@ -64,7 +64,12 @@ public enum Default {
       5,
       "a field of a service that Skep does not know",
       "is dropped",
-      "is dropped, and needs the right privileged");
+      "is dropped, and needs the right privileged"),
+  COMPOSE_CONTAINERS(
+      5,
+      "a new task with Compose's rules",
+      "is behind a virtual IP, and is replaced after docker stop",
+      "is found at its own address, and stays stopped until docker start");
 
   /** The header of {@code /_ping} that names the defaults of a node's swarm by their format. */
   public static final String HEADER = "Skep-Defaults";

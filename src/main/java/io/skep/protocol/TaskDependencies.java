@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param localVolumes until it runs: the records of the volumes that it may mount on this node;
  *     null if there are none. A swarm below format 5 sets {@code homes} and {@code required}
  *     instead.
+ * @param asCompose whether the task has Compose's rules in a swarm with {@link
+ *     io.skep.model.Default#COMPOSE_CONTAINERS}
  * @param previousContainer until it runs: the ID of the container that it reuses; null if it gets a
  *     new one
  */
@@ -50,6 +52,7 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> homes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ExpectedVolume> localVolumes,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean asCompose,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String previousContainer) {
   /** No information. */
   public static final TaskDependencies NONE =
@@ -91,6 +94,7 @@ public record TaskDependencies(
         List.of(),
         List.of(),
         null,
+        false,
         null);
   }
 
@@ -121,6 +125,7 @@ public record TaskDependencies(
         homes,
         required,
         localVolumes,
+        asCompose,
         previousContainer);
   }
 }

@@ -33,6 +33,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.RestartPolicy;
 import java.time.Instant;
 import java.util.List;
@@ -220,6 +221,14 @@ final class Fold {
         decided == null
             ? before.with(id, valueOf(v.services().get(id)), v.shared(), now)
             : before.with(id, decided, now);
+    // A task may have a virtual IP as its own address, and then outlasts it.
+    List<AllocatedAddress> ofTasks =
+        before.of(id).stream()
+            .flatMap(had -> had.virtualIps().stream())
+            .filter(vip -> decided == null || !decided.virtualIps().contains(vip))
+            .filter(vip -> new SlotAddresses(v).isOfTask(id, vip))
+            .toList();
+    next = ofTasks.isEmpty() ? next : next.with(List.of(), ofTasks, now);
     return v.withShared(logged.index(), v.shared().withAddresses(next));
   }
 
@@ -235,8 +244,14 @@ final class Fold {
     if (held(old).equals(held(now))) {
       return after;
     }
+    List<AllocatedAddress> released =
+        old == null || !ComposeService.is(old.spec())
+            ? held(old)
+            : held(old).stream()
+                .filter(it -> !new SlotAddresses(after).isHeld(old.serviceId(), it))
+                .toList();
     AddressAllocations next =
-        after.shared().addresses().with(held(old), held(now), logged.recorded().meta().time());
+        after.shared().addresses().with(released, held(now), logged.recorded().meta().time());
     return after.withShared(logged.index(), after.shared().withAddresses(next));
   }
 

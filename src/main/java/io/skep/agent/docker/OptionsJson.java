@@ -81,6 +81,7 @@ final class OptionsJson {
                 .valueStream()
                 .anyMatch(host -> host.asText().startsWith(name + ":"));
     if (!name.isEmpty()
+        && !request.labels().containsKey(TaskLabels.OWN_ADDRESS)
         && !named
         && !request.overlays().isEmpty()
         && !request.labels().containsKey(OneOff.LABEL)) {

@@ -69,6 +69,9 @@ public final class TaskLabels {
   /** On a container whose service keeps its image: the name, and the count of forced updates. */
   public static final String KEPT_IMAGE = "io.skep.kept-image";
 
+  /** Marks a container that the name of its service leads to directly, without a virtual IP. */
+  public static final String OWN_ADDRESS = "io.skep.own-address";
+
   /** Only in the result of {@link #current}: the task for which a reused container was created. */
   public static final String FIRST_TASK_ID = "io.skep.first-task.id";
 
@@ -118,6 +121,9 @@ public final class TaskLabels {
     task.met()
         .volumes()
         .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
+    if (task.met().asCompose()) {
+      labels.put(OWN_ADDRESS, "");
+    }
     labels.put(NODE_ID, task.nodeId().value());
     labels.put(SERVICE_ID, task.serviceId().value());
     labels.put(SERVICE_NAME, task.serviceName());
