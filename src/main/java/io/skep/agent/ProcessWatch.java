@@ -124,7 +124,10 @@ final class ProcessWatch {
           TaskStatus status = it.status();
           ContainerStatus container = status == null ? null : status.containerStatus();
           Seen seen = running.get(task);
-          if (status == null || container == null || status.state() != TaskState.RUNNING) {
+          if (status == null
+              || container == null
+              || status.state() != TaskState.RUNNING
+              || status.wasStoppedByUser()) {
             if (seen != null) {
               finished.put(task, seen.ended());
             }

@@ -251,7 +251,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when due && !record.awaitsPayloads() ->
             step(steps.start(task, record.status(), dismissed::get));
-        case TaskPlan.Look look when due -> step(steps.look(task));
+        case TaskPlan.Look look when due -> step(steps.look(task, record.status()));
         case TaskPlan.Start start -> {}
         case TaskPlan.Look look -> {}
         case TaskPlan.ShutDown shutDown -> step(steps.shutDown(task));

@@ -319,8 +319,8 @@ final class TaskSteps {
         : new Blocked(why);
   }
 
-  CompletableFuture<TaskMessage> look(AssignedTask task) {
-    return quick(() -> work.look(task));
+  CompletableFuture<TaskMessage> look(AssignedTask task, TaskStatus last) {
+    return quick(() -> work.look(task, last));
   }
 
   /**

@@ -351,15 +351,19 @@ final class TaskWork {
     return StepResult.of(running(task, container), ended(container, "started"));
   }
 
-  /** Checks the state of a container that was running. */
-  StepResult look(AssignedTask task) {
+  /** Checks the state of a container that was running; {@code last} is its status so far. */
+  StepResult look(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isEmpty()) {
       return gone(task, "started");
     }
     ContainerView container = found.get();
     if (container.phase() != Phase.RUNNING) {
-      return StepResult.of(ended(container, "started"));
+      TaskStatus ended = ended(container, "started");
+      return StepResult.of(
+          staysStopped(task, last, ended.ending())
+              ? taskStatuses.waiting(running(task, container), TaskStatus.STOPPED_BY_USER)
+              : ended);
     }
     if (new SharedContainers(engine).isLeftBehind(task, container)) {
       return StepResult.UNHEALTHY;
@@ -369,8 +373,20 @@ final class TaskWork {
       case UNHEALTHY ->
           keepsRunning ? failingCheck(running(task, container)) : StepResult.UNHEALTHY;
       case HEALTHY -> keepsRunning ? StepResult.of(running(task, container)) : StepResult.NOTHING;
-      case NONE, STARTING -> StepResult.NOTHING;
+      case NONE, STARTING ->
+          keepsRunning && container.pid() != last.pid()
+              ? StepResult.of(running(task, container))
+              : StepResult.NOTHING;
     };
+  }
+
+  /**
+   * Under Compose's rules, {@code docker stop} holds until the engine restarts, so that a backup
+   * tool can rely on it. The engine forgets who has stopped a container, so the status remembers.
+   */
+  private static boolean staysStopped(AssignedTask task, TaskStatus last, @Nullable Ending ending) {
+    return task.met().asCompose()
+        && (ending == null ? last.wasStoppedByUser() : ending.kind() == Ending.Kind.STOPPED);
   }
 
   private StepResult failingCheck(TaskStatus status) {

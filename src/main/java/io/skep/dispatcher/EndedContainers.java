@@ -83,7 +83,7 @@ final class EndedContainers {
         (text, finding) -> {
           TaskId id = new TaskId(text);
           TaskStatus status = view.task(id).map(task -> task.value().status()).orElse(null);
-          if (status == null || status.state() != TaskState.RUNNING) {
+          if (status == null || status.state() != TaskState.RUNNING || status.wasStoppedByUser()) {
             return;
           }
           if (finding == Finding.ENDED && !status.hasLostContainer()) {

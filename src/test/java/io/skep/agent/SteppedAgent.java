@@ -292,7 +292,7 @@ public final class SteppedAgent {
       case TaskPlan.Enter enter -> enter(record, enter);
       case TaskPlan.Prepare prepare -> create(record);
       case TaskPlan.Start start -> start(record);
-      case TaskPlan.Look look -> result(record, work.look(task));
+      case TaskPlan.Look look -> result(record, work.look(task, record.status()));
       case TaskPlan.ShutDown shutDown -> result(record, work.shutDown(task));
     };
   }

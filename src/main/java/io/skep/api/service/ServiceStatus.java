@@ -32,7 +32,10 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
       if (task == null) {
         continue;
       }
-      if (task.isRunning() && !task.status().hasLostContainer() && isReached(view, task)) {
+      if (task.isRunning()
+          && !task.status().hasLostContainer()
+          && !task.status().wasStoppedByUser()
+          && isReached(view, task)) {
         running++;
       }
       if (isToldToRun(task)) {

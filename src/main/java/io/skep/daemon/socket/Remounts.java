@@ -3,6 +3,7 @@ package io.skep.daemon.socket;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.socket.SocketPaths;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.SocketLabels;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,7 +131,9 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
           name,
           e.getMessage(),
           replace ? "stopping it, so that its task is replaced" : "restart it to reach the API");
-      if (replace && !engine.tell(id, "stop")) {
+      // A container with Compose's rules would stay stopped.
+      String order = container.at("/Config/Labels").has(ComposeService.LABEL) ? "restart" : "stop";
+      if (replace && !engine.tell(id, order)) {
         LOG.warn("the engine did not stop container {}", name);
       }
     }

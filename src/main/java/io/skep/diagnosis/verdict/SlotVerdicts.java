@@ -157,6 +157,13 @@ final class SlotVerdicts {
           current,
           () -> "has ended, and its node cannot say how" + sickness(task));
     }
+    if (task.status().wasStoppedByUser()) {
+      return of(
+          slot,
+          Phase.STUCK,
+          current,
+          () -> "was stopped with docker stop, and waits for docker start");
+    }
     if (task.isRunning() && !task.isServing()) {
       return of(slot, Phase.RESTARTING, current, () -> "has failed its health check");
     }

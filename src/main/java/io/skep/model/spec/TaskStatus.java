@@ -76,6 +76,9 @@ public record TaskStatus(
   /** The error of a {@link ComposeService} whose health check fails, which does not stop it. */
   public static final String CHECK_FAILS = "its health check fails";
 
+  /** The error of a {@link ComposeService} whose container stays stopped, as under Compose. */
+  public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
+
   /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
@@ -89,7 +92,11 @@ public record TaskStatus(
 
   /** Whether the task runs, and its health check has not failed since. */
   public boolean runsWell() {
-    return state == TaskState.RUNNING && !isUnhealthy() && !failsCheck() && !hasLostContainer();
+    return state == TaskState.RUNNING
+        && !isUnhealthy()
+        && !failsCheck()
+        && !hasLostContainer()
+        && !wasStoppedByUser();
   }
 
   /** Whether its error is {@link #CHECK_FAILS}. */
@@ -100,6 +107,11 @@ public record TaskStatus(
   /** Whether the task is in state running with the error {@link #CONTAINER_ENDED}. */
   public boolean hasLostContainer() {
     return state == TaskState.RUNNING && CONTAINER_ENDED.equals(err);
+  }
+
+  /** Whether the task is in state running with the error {@link #STOPPED_BY_USER}. */
+  public boolean wasStoppedByUser() {
+    return state == TaskState.RUNNING && STOPPED_BY_USER.equals(err);
   }
 
   /** Returns the same state at another time, with another error or none. */
@@ -163,7 +175,12 @@ public record TaskStatus(
 
   /** Whether the task's container was running at the time of this status. */
   public boolean hasProcess() {
-    return containerStatus != null && containerStatus.pid() != 0;
+    return pid() != 0;
+  }
+
+  /** Returns the first process of the task's container; 0 if it does not run. */
+  public long pid() {
+    return containerStatus == null ? 0 : containerStatus.pid();
   }
 
   /** Returns this status with what has ended the container. */
