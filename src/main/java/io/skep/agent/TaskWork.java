@@ -7,6 +7,7 @@ import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ProjectLabels;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.OneOff;
@@ -177,7 +178,13 @@ final class TaskWork {
   private ContainerRequest request(AssignedTask task) {
     ContainerSpec expanded =
         new KeptImage(engine, task).applied(TaskTemplates.spec(task, spec(task)));
-    List<Mount> mounts = new SlotVolumes(engine).named(task, sockets.mounts(task, expanded));
+    List<Mount> mounts =
+        new SlotVolumes(engine)
+            .named(
+                task,
+                sockets.mounts(task, expanded).stream()
+                    .map(it -> ProjectLabels.addTo(it, task))
+                    .toList());
     requireMountable(spec(task), mounts);
     return ContainerRequest.of(
             task,

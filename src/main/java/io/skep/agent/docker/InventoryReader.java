@@ -11,6 +11,7 @@ import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -80,7 +81,10 @@ record InventoryReader(EngineApi api, boolean local) {
                     new Inventory.Volume(
                         name,
                         VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""),
-                        volume.path("Labels").path(COMPOSE + "project").asText()));
+                        // The volumes of a stack have Compose's labels too.
+                        volume.path("Labels").has(ServiceSpec.STACK_LABEL)
+                            ? ""
+                            : volume.path("Labels").path(COMPOSE + "project").asText()));
   }
 
   /**

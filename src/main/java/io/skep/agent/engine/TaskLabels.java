@@ -112,7 +112,7 @@ public final class TaskLabels {
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */
   public static Map<String, String> of(AssignedTask task, ContainerSpec spec) {
-    Map<String, String> labels = new TreeMap<>();
+    Map<String, String> labels = new TreeMap<>(ProjectLabels.ofContainer(task));
     Map<String, String> own = spec.labels();
     if (own != null) {
       labels.putAll(own);

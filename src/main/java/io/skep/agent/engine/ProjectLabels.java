@@ -1,0 +1,73 @@
+package io.skep.agent.engine;
+
+import io.skep.model.Immutable;
+import io.skep.model.OneOff;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import io.skep.protocol.AssignedTask;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Gives the containers and volumes of a Compose file the labels by which proxies and backup tools
+ * find them. Compose itself takes a container for its own only if that also has the labels {@code
+ * oneoff} and {@code config-hash}. These are left out, so that it leaves tasks alone.
+ */
+public final class ProjectLabels {
+  private ProjectLabels() {}
+
+  /** Returns the labels for a task's container; none unless it comes from a Compose file. */
+  static Map<String, String> ofContainer(AssignedTask task) {
+    return project(task)
+        .filter(_ -> !OneOff.is(task.serviceId()))
+        .flatMap(
+            project ->
+                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec())
+                    .map(
+                        key ->
+                            Map.of(
+                                ComposeLabels.PROJECT,
+                                project,
+                                ComposeLabels.SERVICE,
+                                key,
+                                ComposeLabels.CONTAINER_NUMBER,
+                                Long.toString(Math.max(1, task.slot())))))
+        .orElse(Map.of());
+  }
+
+  /** Returns the mount with the labels that its volume gets if the task's container creates it. */
+  public static Mount addTo(Mount mount, AssignedTask task) {
+    VolumeOptions options = mount.volumeOptions();
+    String project = project(task).orElse(null);
+    String name = mount.source();
+    // The options of an external volume have no labels.
+    if (project == null || name == null || options == null || options.labels() == null) {
+      return mount;
+    }
+    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(options.labels()));
+    labels.putIfAbsent(ComposeLabels.PROJECT, project);
+    labels.putIfAbsent(
+        ComposeLabels.VOLUME,
+        name.startsWith(project + "_") ? name.substring(project.length() + 1) : name);
+    return new Mount(
+        mount.type(),
+        name,
+        mount.target(),
+        mount.readOnly(),
+        mount.consistency(),
+        null,
+        new VolumeOptions(options.noCopy(), labels, options.subpath(), options.driverConfig()),
+        null,
+        null,
+        null);
+  }
+
+  private static Optional<String> project(AssignedTask task) {
+    return Optional.ofNullable(task.serviceLabels().get(ServiceSpec.STACK_LABEL))
+        .filter(_ -> "compose".equals(task.serviceLabels().get(ComposeService.FORMAT_LABEL)));
+  }
+}
