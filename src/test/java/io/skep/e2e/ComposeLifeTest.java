@@ -1,0 +1,191 @@
+package io.skep.e2e;
+
+import static io.skep.testbed.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.testbed.ComposeTools;
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The containers of a project go through the same life under Docker Compose and under Skep. */
+@EngineTest
+@Tag("exhaustive")
+final class ComposeLifeTest {
+  /** Each container counts its starts in a file outside of any volume, and answers with the peer. */
+  private static final String PROJECT =
+      """
+      x-server: &server
+        image: busybox
+        init: true
+        restart: always
+        command:
+          - sh
+          - -c
+          - >-
+            echo >>/starts; echo start $$(wc -l </starts); mkdir -p /www/cgi-bin;
+            printf '#!/bin/sh\\necho; echo $$REMOTE_ADDR' >/www/cgi-bin/peer; chmod +x /www/cgi-bin/peer;
+            httpd -h /www -p $${BIND:-80} && wget -qO- $${SELF:-localhost:8081}/cgi-bin/peer >/dev/null || exit 2;
+            until rm /crash 2>/dev/null; do sleep 0.2; done; exit 1
+      services:
+        app:
+          <<: *server
+          environment: {RELEASE: "%s", SELF: app}
+          ports: ["8080:80"]
+          networks: [default, back]
+          secrets: [key]
+          volumes: ["data:/data"]
+          healthcheck: {test: "wget -qO- app/cgi-bin/peer", interval: 1s}
+        pair: {<<: *server, scale: 2, environment: {SELF: localhost}}
+        host: {<<: *server, network_mode: host, environment: {BIND: "8081"}}
+      networks: {back: {internal: true}}
+      volumes: {data: {}}
+      secrets: {key: {file: key.txt}}
+      """;
+
+  private final Map<String, Integer> starts =
+      new TreeMap<>(Map.of("app 1", 1, "pair 1", 1, "pair 2", 1, "host 1", 1));
+  private EngineHost host;
+  private SkepDaemon daemon;
+  private Path file;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compose", "skep"})
+  void aContainerKeepsItsFilesUntilItsSettingsChange(String side) throws IOException {
+    try (EngineHost machine = EngineHost.start("life");
+        SkepDaemon skep = side.equals("skep") ? SkepDaemon.start(machine) : null) {
+      host = machine;
+      daemon = skep;
+      file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
+      Files.writeString(file.resolveSibling("key.txt"), "sesame");
+      if (daemon != null) {
+        daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1", "--task-history-limit=1");
+      }
+      up(1);
+      check("up");
+      String address = exec("pair 1", "nslookup -type=a app | sed -n 's/^Address: //p' | tail -1");
+      assertThat(host.docker().ok("volume", "ls", "-qf", "label=com.docker.compose.volume=data"))
+          .isEqualTo("shop_data");
+
+      for (String slot : List.of("app 1", "app 1", "pair 2", "host 1")) {
+        exec(slot, "touch /crash");
+        starts.merge(slot, 1, Integer::sum);
+        check("a crash of " + slot);
+      }
+      if (daemon != null) {
+        assertThat(daemon.docker().lines("service", "logs", "--raw", "shop_app"))
+            .containsExactlyInAnyOrder("start 1", "start 2", "start 3");
+      }
+
+      host.docker().ok("restart", container("app 1"));
+      starts.merge("app 1", 1, Integer::sum);
+      check("docker restart");
+
+      String stopped = container("pair 2");
+      host.docker().ok("stop", stopped);
+      exec("host 1", "touch /crash");
+      starts.merge("host 1", 1, Integer::sum);
+      awaitStarts("host 1");
+      assertThat(host.docker().ok("inspect", "-f", "{{.State.Status}}", stopped)).isEqualTo("exited");
+      host.docker().ok("start", stopped);
+      starts.merge("pair 2", 1, Integer::sum);
+      check("docker stop and start");
+
+      up(1);
+      check("up without a change");
+      up(2);
+      starts.put("app 1", 1);
+      check("up with a change");
+      assertThat(exec("pair 1", "wget -qO- " + address + "/cgi-bin/peer")).isNotEmpty();
+
+      host.stopEngine();
+      host.startEngine();
+      starts.replaceAll((_, count) -> count + 1);
+      check("a restart of the engine");
+
+      exec("host 1", "sync");
+      host.powerOff();
+      host.powerOn();
+      if (daemon != null) {
+        daemon.restart();
+      }
+      starts.replaceAll((_, count) -> count + 1);
+      check("a reboot");
+    }
+  }
+
+  private void up(int release) throws IOException {
+    Files.writeString(file, PROJECT.formatted(release));
+    if (daemon == null) {
+      compose("up", "-d", "--wait");
+    } else {
+      daemon.skep("deploy", "-c", file.toString(), "--resolve-image=never", "shop").orThrow();
+    }
+  }
+
+  private void compose(String... arguments) {
+    List<String> command =
+        new ArrayList<>(List.of(ComposeTools.directory() + "/docker-compose", "-f", "" + file));
+    command.addAll(List.of(arguments));
+    ProcessBuilder prepared = new ProcessBuilder(command);
+    prepared.environment().put("DOCKER_HOST", host.engineUri().toString());
+    Ran.of(prepared).orThrow();
+  }
+
+  /** Checks the files of all containers, and that names lead to the addresses that peers see. */
+  private void check(String step) {
+    starts.keySet().forEach(this::awaitStarts);
+    String lookUp = "nslookup -type=a %s | sed -n '/^Name/,$s/^Address: //p' | sort";
+    await("after " + step)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertThat(exec("app 1", "cat /run/secrets/key")).isEqualTo("sesame");
+              List<String> pair = new ArrayList<>();
+              for (int slot = 1; slot <= 2; slot++) {
+                pair.add(exec("app 1", lookUp.formatted("shop-pair-" + slot)));
+                assertThat(exec("pair " + slot, "wget -qO- shop-pair-1/cgi-bin/peer"))
+                    .contains(pair.getLast() + "]");
+              }
+              assertThat(exec("pair 1", lookUp.formatted("pair")).lines())
+                  .containsExactlyInAnyOrderElementsOf(pair);
+              assertThat(exec("app 1", "wget -qO- pair/cgi-bin/peer"))
+                  .contains(exec("pair 1", lookUp.formatted("app")) + "]");
+            });
+  }
+
+  private void awaitStarts(String slot) {
+    await(slot + " has started " + starts.get(slot) + " times")
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(exec(slot, "wc -l </starts")).isEqualTo("" + starts.get(slot)));
+  }
+
+  private String exec(String slot, String script) {
+    return host.docker().ok("exec", container(slot), "sh", "-c", script).strip();
+  }
+
+  /** Finds a running container as other programs do, by the labels of Compose. */
+  private String container(String slot) {
+    String label = "--filter=label=com.docker.compose.";
+    String[] parts = slot.split(" ", 2);
+    DockerCli docker = host.docker();
+    return docker.ok(
+        "ps",
+        "-q",
+        label + "project=shop",
+        label + "service=" + parts[0],
+        label + "container-number=" + parts[1]);
+  }
+}
