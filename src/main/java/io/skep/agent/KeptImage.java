@@ -1,5 +1,10 @@
 package io.skep.agent;
 
+import java.util.stream.Stream;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ComposeLabels;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.TaskLabels;
@@ -45,7 +50,33 @@ record KeptImage(Engine engine, AssignedTask task) {
   }
 
   private String chosen() {
-    return name().contains("@") ? name() : earlier().orElse(name());
+    return name().contains("@") ? name() : earlier().or(this::ofProject).orElse(name());
+  }
+
+  /** Returns the image of the container that was taken over, if its tag has moved since. */
+  private Optional<String> ofProject() {
+    if (policy() != PullPolicy.TAKEN_OVER || task.spec().forceUpdate() > 0) {
+      return Optional.empty();
+    }
+    return engine
+        .list(
+            Map.of(
+                ComposeLabels.PROJECT,
+                task.serviceLabels().getOrDefault(ServiceSpec.STACK_LABEL, ""),
+                ComposeLabels.SERVICE,
+                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(""),
+                ComposeLabels.ONE_OFF,
+                "False"))
+        .stream()
+        .filter(old -> old.image().startsWith("sha256:"))
+        .filter(old -> engine.inspect(old.id()).filter(it -> isSameName(it.image())).isPresent())
+        .map(ContainerSummary::image)
+        .filter(engine::hasImage)
+        .findFirst();
+  }
+
+  private boolean isSameName(String image) {
+    return Stream.of(image, image + ":latest").map(ImageName::familiar).anyMatch(name()::equals);
   }
 
   private Optional<String> earlier() {

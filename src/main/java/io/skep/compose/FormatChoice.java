@@ -7,7 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * How a model is read, and why. The request decides, then the file, then the stack that is
- * deployed. A new stack is read as Compose reads it, unless it is evidently written for Swarm.
+ * deployed. A new stack is read as Compose reads it if it takes over a project, or is not evidently
+ * written for Swarm.
  *
  * @param reason a clause that follows "because"
  */
@@ -33,9 +34,8 @@ record FormatChoice(FileFormat format, String reason) {
     if (asked.isPresent()) {
       return new FormatChoice(asked.get(), "--read-as says so");
     }
-    if (deployed.services().isEmpty()
-        && !deployed.swarm().readsAsCompose()
-        && !body.path("takeOver").asBoolean()) {
+    boolean takesOver = body.path("takeOver").asBoolean();
+    if (deployed.services().isEmpty() && !deployed.swarm().readsAsCompose() && !takesOver) {
       boolean needsCompose =
           declared.map(FileFormat.COMPOSE::equals).orElseGet(() -> FormatSigns.needsCompose(model));
       return new FormatChoice(
@@ -53,7 +53,7 @@ record FormatChoice(FileFormat format, String reason) {
           : new FormatChoice(declared.get(), FileFormat.KEY + " says so");
     }
     if (!unlabelled) {
-      return deployed.isOfCompose() ? new FormatChoice(FileFormat.COMPOSE, KEPT) : ofNew(model);
+      return deployed.isOfCompose() ? new FormatChoice(FileFormat.COMPOSE, KEPT) : ofNew(model, takesOver);
     }
     // Skep 0.3.0 noted nothing, and went by the files. Its deployments may be forgotten.
     boolean isEarlier =
@@ -65,9 +65,12 @@ record FormatChoice(FileFormat format, String reason) {
     return new FormatChoice(isEarlier ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK, KEPT);
   }
 
-  private static FormatChoice ofNew(JsonNode model) {
+  private static FormatChoice ofNew(JsonNode model, boolean takesOver) {
     if (FormatSigns.needsStack(model)) {
       return new FormatChoice(FileFormat.STACK, "Compose refuses it");
+    }
+    if (takesOver) {
+      return new FormatChoice(FileFormat.COMPOSE, "it takes over a project of Compose");
     }
     if (FormatSigns.needsCompose(model) && !FormatSigns.isOrderedStack(model)) {
       return new FormatChoice(FileFormat.COMPOSE, "only Compose takes it");

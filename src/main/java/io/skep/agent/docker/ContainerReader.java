@@ -30,6 +30,7 @@ final class ContainerReader {
     return new ContainerView(
         json.path("Id").asText(),
         json.path("Name").asText().replaceFirst("^/", ""),
+        config.path("Image").asText(),
         TaskLabels.current(json.path("Name"), config.path("Labels")),
         phase(state.path("Status").asText()),
         Optional.of(state.path("StartedAt").asText(NEVER))

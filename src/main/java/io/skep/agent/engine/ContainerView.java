@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The current state of a container on the engine.
  *
+ * @param image the name under which its image was asked for
  * @param startedAt when the container was last started; null if never
  * @param pid process id of its first process, 0 if it is not running
  * @param error the engine's message if it could not be started, or empty
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ContainerView(
     String id,
     String name,
+    String image,
     Map<String, String> labels,
     Phase phase,
     @Nullable Instant startedAt,

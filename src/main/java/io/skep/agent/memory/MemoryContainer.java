@@ -159,6 +159,7 @@ final class MemoryContainer {
     return new ContainerView(
         id,
         name,
+        String.valueOf(request.spec().image()),
         labels(),
         phase,
         startedAt,

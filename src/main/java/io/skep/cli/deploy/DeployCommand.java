@@ -117,11 +117,12 @@ public final class DeployCommand implements Callable<Integer> {
 
   private Optional<FileFormat> formatInSwarm() {
     return ComposeOptions.formatOf(deployedServices())
+        .or(() -> Optional.of(FileFormat.COMPOSE).filter(_ -> takeOver))
         .or(
             () -> {
               try (ApiClient client = api.connect()) {
                 return Optional.of(FileFormat.STACK)
-                    .filter(_ -> !takeOver && !client.has(Default.COMPOSE_READING));
+                    .filter(_ -> !client.has(Default.COMPOSE_READING));
               }
             });
   }

@@ -126,7 +126,7 @@ final class ServiceWatch {
                 State.CRASHING,
                 lastFailure().isPresent()
                     ? "its tasks fail again and again"
-                    : "its tasks exit with 0 again and again; if it is meant to run once, give it deploy.mode: replicated-job"))
+                    : "its tasks exit with 0 again and again; if it is meant to run once, give it deploy.mode: replicated-job, or deploy a Compose file with --read-as compose"))
         : Optional.empty();
   }
 

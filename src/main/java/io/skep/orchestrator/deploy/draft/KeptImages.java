@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which services of a Compose file keep their image while the file names the same tag.
  * Compose does not follow a tag unasked, and a newer image may convert data beyond return.
  *
- * @param isCompose whether the files have Compose's meaning; all other services follow their tags
+ * @param isCompose whether the files have Compose's meaning; other services follow their tags, unless they
+ *     were taken over
  * @param takesOver whether the new services take the place of a project's containers
  * @param updates whether the user has asked for the present image of each tag
  */
@@ -47,10 +48,10 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
       StackOptions options,
       boolean hasOptions,
       Consumer<String> warning) {
-    if (!isCompose) {
+    PullPolicy policy = policy(declared, present);
+    if (!isCompose && policy == PullPolicy.ALWAYS) {
       return DeclaredSpec.completed(declared, present, options, options.keepDigests());
     }
-    PullPolicy policy = policy(declared, present);
     boolean keeps = keeps(policy);
     ServiceSpec spec =
         DeclaredSpec.completed(declared, present, options, keeps || options.keepDigests());
@@ -86,17 +87,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
   }
 
   PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec present) {
-    if (!isCompose) {
-      return PullPolicy.ALWAYS;
-    }
-    Optional<PullPolicy> asked = policyOf(declared);
+    Optional<PullPolicy> asked = policyOf(declared).filter(_ -> isCompose);
     if (asked.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {
       return asked.orElse(PullPolicy.ALWAYS);
     }
     if (present == null ? takesOver : policyOf(present).orElse(null) == PullPolicy.TAKEN_OVER) {
       return PullPolicy.TAKEN_OVER;
     }
-    return hasData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
+    return isCompose && hasData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
   }
 
   private static Optional<PullPolicy> policyOf(@Nullable ServiceSpec spec) {
