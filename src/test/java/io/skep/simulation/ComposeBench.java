@@ -36,6 +36,8 @@ final class ComposeBench {
     final List<FoundContainer> containers = new ArrayList<>();
     final List<BoundPort> listeners = new ArrayList<>();
     final List<String> networks = new ArrayList<>();
+    final List<Inventory.Link> links = new ArrayList<>();
+    final List<Inventory.OwnFiles> files = new ArrayList<>();
     boolean silent;
     boolean old;
 
@@ -55,7 +57,9 @@ final class ComposeBench {
               .filter(it -> query.concerns(it) || query.services().contains(it.service()))
               .toList(),
           listeners.stream().filter(it -> query.ports().contains(it.port())).toList(),
-          networks.stream().filter(query.networks()::contains).toList());
+          networks.stream().filter(query.networks()::contains).toList(),
+ links.stream().filter(it -> query.takeOver() || query.networks().contains(it.network())).toList(),
+ query.takeOver() ? files : List.of());
     }
   }
 

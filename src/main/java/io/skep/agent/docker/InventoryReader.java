@@ -31,7 +31,8 @@ record InventoryReader(EngineApi api, boolean local) {
   Inventory read(InventoryQuery query, NodeId node) {
     List<FoundContainer> containers = new ArrayList<>();
     Set<String> published = new HashSet<>();
-    for (JsonNode listed : api.get("/containers/json", QueryString.of("all", 1))) {
+    List<JsonNode> all = api.get("/containers/json", QueryString.of("all", 1)).valueStream().toList();
+    for (JsonNode listed : all) {
       FoundContainer container = container(listed, listed);
       container.ports().forEach(port -> published.add(port.port()));
       boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
@@ -47,6 +48,8 @@ record InventoryReader(EngineApi api, boolean local) {
       }
     }
     containers.sort(Comparator.comparing(FoundContainer::name));
+    List<FoundContainer> replaced =
+        containers.stream().filter(it -> query.takeOver() && query.isOfProject(it)).toList();
     return new Inventory(
         query.volumes().stream().flatMap(name -> volume(name).stream()).toList(),
         query.paths().stream().filter(this::exists).toList(),
@@ -59,7 +62,9 @@ record InventoryReader(EngineApi api, boolean local) {
             .filter(
                 it ->
                     it.contains("/") ? isInUse(it) : new EngineNetworks(api).named(it).isPresent())
-            .toList());
+            .toList(),
+        new LinkReader(api, all).read(query.networks(), replaced),
+        new OwnFilesReader(api).read(replaced));
   }
 
   /** The networks that were made for the swarm give way by themselves. */

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param projects Compose projects, by their names or directories
  * @param services the ids of services whose containers are wanted for their anonymous volumes
  * @param networks names of the engine's own networks, or subnets that these may overlap
+ * @param takeOver whether the containers of the projects are to be replaced
  */
 public record InventoryQuery(
     List<String> volumes,
@@ -22,7 +23,8 @@ public record InventoryQuery(
     List<String> ports,
     List<String> projects,
     List<String> services,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean takeOver) {
   /** How many volumes and paths one query may have; each is a call to every node's engine. */
   public static final int MOST = 2_000;
 
@@ -43,7 +45,7 @@ public record InventoryQuery(
       List<String> ports,
       List<String> projects,
       List<String> services) {
-    this(volumes, paths, ports, projects, services, List.of());
+    this(volumes, paths, ports, projects, services, List.of(), false);
   }
 
   private static List<String> sorted(Collection<String> all) {
@@ -78,10 +80,14 @@ public record InventoryQuery(
         : Optional.empty();
   }
 
+  /** Whether a container belongs to one of the projects. */
+  public boolean isOfProject(FoundContainer container) {
+    return projects.contains(container.project()) || projects.contains(container.directory());
+  }
+
   /** Whether a container writes to, publishes or belongs to something that is asked for. */
   public boolean concerns(FoundContainer container) {
-    return projects.contains(container.project())
-        || projects.contains(container.directory())
+    return isOfProject(container)
         || container.ports().stream().anyMatch(port -> ports.contains(port.port()))
         || container.mounts().stream()
             .filter(FoundContainer.Mounted::writable)

@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.model.inventory.Inventory;
 import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Feature;
@@ -129,7 +130,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
     if (!running.isEmpty()) {
       remarks.refuse(
           subject(),
-          "it has %s, which would run beside the stack; --take-over stops them and keeps their data%s"
+          "it has %s, which would run beside the stack; --take-over stops them and keeps their volumes%s"
               .formatted(words(running), ifOther()));
     } else if (!withAnonymous().isEmpty()) {
       remarks.refuse(
@@ -174,6 +175,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
                 .formatted(nodes.names(nodesOf(of(step)))));
       }
     }
+    concerned().forEach(this::checkOwnFiles);
     List<Placed> others =
         all.stream().filter(it -> it.container().mayRun() && !includes(it)).toList();
     if (!others.isEmpty()) {
@@ -182,6 +184,27 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
           "no service takes the place of %s, which stay and cannot reach the stack"
               .formatted(words(others)));
     }
+  }
+
+  /** The stack starts from the images, so only what is in volumes and directories comes along. */
+  private void checkOwnFiles(Placed placed) {
+    FoundContainer container = placed.container();
+    Objects.requireNonNull(nodes.answers().found().get(placed.node())).files().stream()
+        .filter(files -> files.container().equals(container.id()))
+        .forEach(
+            files ->
+                remarks.warn(
+                    "container " + container.name(),
+                    "%s, which the stack does not get; if they matter, copy them into a volume with docker cp"
+                        .formatted(words(files))));
+  }
+
+  private static String words(Inventory.OwnFiles files) {
+    int more = files.count() - files.paths().size();
+    return files.count() < 0
+        ? "docker diff took too long to tell whether it has files outside of its volumes"
+        : "it has files outside of its volumes (%s%s)"
+            .formatted(String.join(", ", files.paths()), more > 0 ? " and " + more + " more" : "");
   }
 
   /** Another name of the project, or another directory, gives the same files other mounts. */

@@ -59,8 +59,9 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
             steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList(),
             draft.changes().networks().stream()
                 .filter(_ -> !steps.isEmpty())
-                .flatMap(ForeignNetworks::subnets)
-                .toList()));
+                .flatMap(it -> Stream.concat(Stream.of(it.object().name()), ForeignNetworks.subnets(it)))
+                .toList()),
+        takesOver && needsProject);
   }
 
   /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
@@ -91,6 +92,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     project.check();
     new ForeignContainers(this, nodes, project, remarks).check();
     new ForeignNetworks(this, nodes, project, remarks).check();
+    new Neighbours(this, nodes, project, remarks).check();
     new MissingStorage(this, nodes, remarks).check();
     new MissingNetworks(this, nodes, remarks).check();
     List<ServiceStep> adopting =

@@ -1,0 +1,79 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory;
+import io.skep.model.inventory.Inventory.Link;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the containers that depend on networks of the engine, or on other containers.
+ *
+ * @param containers the engine's list of all containers
+ */
+record LinkReader(EngineApi api, List<JsonNode> containers) {
+  private static final String CONTAINER = "container:";
+
+  /** Returns the links to these networks, to these containers, and to their networks. */
+  List<Link> read(List<String> asked, List<FoundContainer> owners) {
+    Set<String> networks = new HashSet<>(asked);
+    containers.stream()
+        .filter(listed -> owners.stream().anyMatch(it -> it.id().equals(listed.path("Id").asText())))
+        .flatMap(LinkReader::networksOf)
+        .forEach(networks::add);
+    if (networks.isEmpty() && owners.isEmpty()) {
+      return List.of();
+    }
+    networks.retainAll(ownNetworks());
+    List<Link> links = new ArrayList<>();
+    for (JsonNode listed : containers) {
+      if (!EngineNetworks.isEndedTask(listed)) {
+        String name = ContainerReader.named(listed).name();
+        String service = listed.path("Labels").path(TaskLabels.SERVICE_NAME).asText();
+        networksOf(listed)
+            .filter(networks::contains)
+            .forEach(network -> links.add(new Link(name, service, network, "")));
+        ownersOf(listed, owners).forEach(it -> links.add(new Link(name, service, "", it.id())));
+      }
+    }
+    return links.stream().limit(Inventory.MOST_CONTAINERS).toList();
+  }
+
+  /** Returns the networks that users have created on the engine, and not in the swarm. */
+  private List<String> ownNetworks() {
+    return new EngineNetworks(api)
+        .all().stream()
+            .filter(network -> EngineNetworks.swarmId(network).isEmpty())
+            .map(EngineNetworks::name)
+            .filter(name -> !name.matches("bridge|host|none|docker_gwbridge"))
+            .toList();
+  }
+
+  private static Stream<String> networksOf(JsonNode listed) {
+    return listed.at("/NetworkSettings/Networks").propertyStream().map(Map.Entry::getKey);
+  }
+
+  /** A stopped container is in no namespace. Only an inspection has all three modes. */
+  private Stream<FoundContainer> ownersOf(JsonNode listed, List<FoundContainer> owners) {
+    if (owners.isEmpty() || !ContainerReader.named(listed).running()) {
+      return Stream.empty();
+    }
+    List<String> named =
+        api.find("/containers/" + listed.path("Id").asText() + "/json").stream()
+            .flatMap(
+                found ->
+                    Stream.of("NetworkMode", "PidMode", "IpcMode")
+                        .map(mode -> found.path("HostConfig").path(mode).asText()))
+            .filter(mode -> mode.startsWith(CONTAINER))
+            .map(mode -> mode.substring(CONTAINER.length()))
+            .toList();
+    return owners.stream()
+        .filter(owner -> named.stream().anyMatch(it -> it.equals(owner.name()) || owner.id().startsWith(it)));
+  }
+}

@@ -1,0 +1,62 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.model.inventory.ChangedFiles;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory.OwnFiles;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks the engine for the files that containers have outside of their mounts. */
+record OwnFilesReader(EngineApi api) {
+  /** The engine may compare a whole image, and the manager waits 15 seconds for an inventory. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  private static final int MAX_CONCURRENT = 4;
+
+  /** Returns an entry for each container that has such files, or for which that is not known. */
+  List<OwnFiles> read(List<FoundContainer> containers) {
+    ExecutorService threads =
+        Executors.newFixedThreadPool(MAX_CONCURRENT, Thread.ofVirtual().name("engine-call").factory());
+    try {
+      List<Future<OwnFiles>> answers =
+          threads.invokeAll(
+              containers.stream().<Callable<OwnFiles>>map(it -> () -> read(it.id())).toList(),
+              TIMEOUT.toMillis(),
+              TimeUnit.MILLISECONDS);
+      return IntStream.range(0, containers.size())
+          .mapToObj(
+              i ->
+                  answers.get(i).state() == Future.State.SUCCESS
+                      ? answers.get(i).resultNow()
+                      : new OwnFiles(containers.get(i).id(), List.of(), -1))
+          .filter(files -> files.count() != 0)
+          .toList();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unavailable("interrupted", e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private OwnFiles read(String id) {
+    JsonNode container = api.get("/containers/" + id + "/json", QueryString.NONE);
+    return ChangedFiles.of(
+        id,
+        api.get("/containers/" + id + "/changes", QueryString.NONE).findValuesAsText("Path"),
+        Stream.concat(
+                container.path("Mounts").findValuesAsText("Destination").stream(),
+                container.at("/HostConfig/Tmpfs").propertyStream().map(Map.Entry::getKey))
+            .toList());
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.NodeId;
+import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory.Link;
+import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a stack from cutting off the containers of others. Under Compose, a network or a namespace
+ * that several projects use stays whole when one of them is deployed.
+ */
+record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
+  /** Adds the findings. */
+  void check() {
+    nodes.answers().found().forEach((node, found) -> check(node, found.links()));
+  }
+
+  private void check(NodeId node, List<Link> links) {
+    Set<String> created = new TreeSet<>();
+    plan.draft().changes().networks().forEach(network -> created.add(network.object().name()));
+    Set<String> left = new TreeSet<>();
+    for (ServiceStep step : plan.takesOver() ? plan.changed() : List.<ServiceStep>of()) {
+      for (Placed old : project.of(step)) {
+        if (old.node().equals(node)) {
+          left.addAll(networksLeft(step, old.container(), links));
+          checkNamespaces(node, old.container(), links);
+        }
+      }
+    }
+    for (String network : Stream.concat(created.stream(), left.stream()).distinct().toList()) {
+      List<Link> others = others(node, links.stream().filter(it -> it.network().equals(network)));
+      String remedy = "declare it with name: %s and external: true".formatted(network);
+      if (!others.isEmpty()) {
+        remarks.refuseIf(
+            plan.isCompose() || plan.takesOver(),
+            "network " + network,
+            "the stack would be cut off from %s, in the engine's network of that name; %s%s"
+                .formatted(words(node, others), remedy, plan.isCompose() ? "" : " in a Compose file"));
+      } else if (left.contains(network) && !network.startsWith(projectName() + "_")) {
+        remarks.warn(
+            "network " + network,
+            "the stack leaves the engine's network of that name; if other projects join that, "
+                + remedy);
+      }
+    }
+  }
+
+  /** Returns the networks of a container that the service which replaces it does not join. */
+  private List<String> networksLeft(ServiceStep step, FoundContainer old, List<Link> links) {
+    List<String> joined = MissingNetworks.of(plan.spec(step)).toList();
+    return links.stream()
+        .filter(it -> it.container().equals(old.name()) && !it.network().isEmpty())
+        .map(Link::network)
+        .filter(network -> !joined.contains(network))
+        .toList();
+  }
+
+  private void checkNamespaces(NodeId node, FoundContainer old, List<Link> links) {
+    List<Link> others = others(node, links.stream().filter(it -> it.owner().equals(old.id())));
+    if (!others.isEmpty()) {
+      remarks.refuse(
+          "container " + old.name(),
+          "its end would cut off %s, in one of its namespaces; stop that first, and create it again through Skep's socket afterwards"
+              .formatted(words(node, others)));
+    }
+  }
+
+  /** Leaves out the containers of the project and the tasks of the stack. */
+  private List<Link> others(NodeId node, Stream<Link> links) {
+    return links
+        .filter(
+            link ->
+                project.all().stream()
+                    .noneMatch(
+                        it -> it.node().equals(node) && it.container().name().equals(link.container())))
+        .filter(
+            link ->
+                plan.draft().changes().services().stream()
+                    .noneMatch(step -> step.name().equals(link.service())))
+        .toList();
+  }
+
+  private String projectName() {
+    return project.all().getFirst().container().project();
+  }
+
+  private String words(NodeId node, List<Link> links) {
+    return (plan.hidden().contains(NodeChecks.Hidden.CONTAINERS)
+            ? "other containers"
+            : NodeFacts.some(links.stream().map(Link::container).distinct().sorted().toList()))
+        + " on "
+        + nodes.name(node);
+  }
+}
