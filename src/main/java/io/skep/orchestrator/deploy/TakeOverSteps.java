@@ -48,9 +48,19 @@ public record TakeOverSteps(Rollout rollout) {
       return List.of();
     }
     return Stream.concat(
-            due(Phase.STOP).map(each -> new Call(each, true, false, "no", false)),
+            due(Phase.STOP).map(each -> new Call(each, true, false, restingPolicy(each), false)),
             due(Phase.START).map(this::start))
         .toList();
+  }
+
+  /**
+   * Returns a restart policy with which the container stays stopped over a reboot. With {@code
+   * unless-stopped}, it is restarted again once the user goes back with {@code docker compose up}.
+   */
+  private static String restingPolicy(ContainerStep container) {
+    return container.running() && container.restart().matches("always|unless-stopped")
+        ? "unless-stopped"
+        : "no";
   }
 
   private Call start(ContainerStep container) {
