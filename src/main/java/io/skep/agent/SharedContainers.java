@@ -23,15 +23,47 @@ import org.jspecify.annotations.Nullable;
 record SharedContainers(Engine engine) {
   private static final Pattern SERVICE = Pattern.compile(ContainerOption.SERVICE + "([^:,]+)");
 
-  private static Map<ContainerOption, String> options(AssignedTask task) {
+  private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
+
+  private static Map<ContainerOption, String> declared(AssignedTask task) {
     return task.met().options() ? ContainerOption.of(task.spec()) : Map.of();
   }
 
-  /** Whether the task lives in a namespace of another service's container. */
+  /**
+   * Returns the task's options. A container that they name stands for a service if a task on this
+   * node has that name from its Compose file, unless a plain container of that name runs.
+   */
+  private Map<ContainerOption, String> options(AssignedTask task) {
+    Map<ContainerOption, String> options = new EnumMap<>(ContainerOption.class);
+    declared(task)
+        .forEach(
+            (option, value) ->
+                options.put(
+                    option,
+                    CONTAINER
+                        .matcher(value)
+                        .replaceAll(
+                            name ->
+                                serviceWith(task, name.group(1))
+                                    .map(ContainerOption.SERVICE::concat)
+                                    .orElse(name.group()))));
+    return options;
+  }
+
+  private Optional<String> serviceWith(AssignedTask task, String name) {
+    return engine
+        .list(Map.of(TaskLabels.COMPOSE_NAME, name, TaskLabels.NODE_ID, task.nodeId().value()))
+        .stream()
+        .findFirst()
+        .filter(_ -> engine.inspect(name).filter(it -> runsSince(it, null)).isEmpty())
+        .map(container -> container.label(TaskLabels.SERVICE_NAME));
+  }
+
+  /** Whether the task lives in a namespace of another container. */
   static boolean follows(AssignedTask task) {
-    Map<ContainerOption, String> options = options(task);
+    Map<ContainerOption, String> options = declared(task);
     return Stream.of(ContainerOption.NETWORK, ContainerOption.PID, ContainerOption.IPC)
-        .anyMatch(option -> options.getOrDefault(option, "").startsWith(ContainerOption.SERVICE));
+        .anyMatch(option -> options.getOrDefault(option, "").contains(":"));
   }
 
   /** Returns what the task must wait for before its container is created; empty if nothing. */
@@ -67,7 +99,7 @@ record SharedContainers(Engine engine) {
   boolean isLeftBehind(AssignedTask task, ContainerView container) {
     return follows(task)
         && Stream.of(container.labels().getOrDefault(TaskLabels.NAMESPACES, "").split(",", -1))
-            .filter(id -> !id.isEmpty())
+            .filter(id -> !id.isEmpty() && !isNamed(task, id))
             .map(engine::inspect)
             .anyMatch(other -> other.filter(it -> runsSince(it, container.startedAt())).isEmpty());
   }
@@ -83,6 +115,11 @@ record SharedContainers(Engine engine) {
             || time == null
             || !started.isAfter(time)
             || started.isAfter(Instant.now()));
+  }
+
+  /** A task outlives a plain container that its spec names, as nothing may bring that back. */
+  private static boolean isNamed(AssignedTask task, String container) {
+    return declared(task).containsValue("container:" + container);
   }
 
   private String require(AssignedTask task, ContainerOption option, String service) {

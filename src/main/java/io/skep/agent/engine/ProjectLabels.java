@@ -22,21 +22,21 @@ public final class ProjectLabels {
 
   /** Returns the labels for a task's container; none unless it comes from a Compose file. */
   static Map<String, String> ofContainer(AssignedTask task) {
-    return project(task)
-        .filter(_ -> !OneOff.is(task.serviceId()))
-        .flatMap(
-            project ->
-                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec())
-                    .map(
-                        key ->
-                            Map.of(
-                                ComposeLabels.PROJECT,
-                                project,
-                                ComposeLabels.SERVICE,
-                                key,
-                                ComposeLabels.CONTAINER_NUMBER,
-                                Long.toString(Math.max(1, task.slot())))))
-        .orElse(Map.of());
+    String project = project(task).orElse(null);
+    String key = ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
+    if (project == null || key == null || OneOff.is(task.serviceId())) {
+      return Map.of();
+    }
+    return Map.of(
+        ComposeLabels.PROJECT,
+        project,
+        ComposeLabels.SERVICE,
+        key,
+        ComposeLabels.CONTAINER_NUMBER,
+        Long.toString(Math.max(1, task.slot())),
+        TaskLabels.COMPOSE_NAME,
+        ComposeService.containerName(task.serviceName(), task.serviceLabels(), task.spec(), task.slot())
+            .orElse(""));
   }
 
   /** Returns the mount with the labels that its volume gets if the task's container creates it. */

@@ -69,6 +69,9 @@ public final class TaskLabels {
   /** On a container whose service keeps its image: the name, and the count of forced updates. */
   public static final String KEPT_IMAGE = "io.skep.kept-image";
 
+  /** The name that Compose would give the container. */
+  public static final String COMPOSE_NAME = "io.skep.compose.name";
+
   /** Marks a container that the name of its service leads to directly, without a virtual IP. */
   public static final String OWN_ADDRESS = "io.skep.own-address";
 
