@@ -52,7 +52,11 @@ final class FailedOutputs {
    */
   synchronized void failed(AssignedTask task, TaskStatus status) {
     if (LastOutputLabel.allows(task.serviceLabels()) && !held.containsKey(task.id())) {
-      held.put(task.id(), String.valueOf(status.err()).startsWith(TaskWork.START_FAILED) ? CompletableFuture.completedFuture(NOT_STARTED) : reading(status.namesContainer() ? status.containerId() : task.name()));
+      held.put(
+          task.id(),
+          String.valueOf(status.err()).startsWith(TaskWork.START_FAILED)
+              ? CompletableFuture.completedFuture(NOT_STARTED)
+              : reading(status.namesContainer() ? status.containerId() : task.name()));
       if (held.size() > MOST) {
         held.pollFirstEntry();
       }

@@ -1,18 +1,18 @@
 package io.skep.agent;
 
-import java.util.stream.Stream;
-import io.skep.model.spec.container.ImageName;
-import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.ComposeService;
-import io.skep.model.spec.ComposeLabels;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.PullPolicy;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.ImageName;
 import io.skep.protocol.AssignedTask;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Applies a task's {@link PullPolicy}. A task that keeps its image gets that of its service's
@@ -64,7 +64,8 @@ record KeptImage(Engine engine, AssignedTask task) {
                 ComposeLabels.PROJECT,
                 task.serviceLabels().getOrDefault(ServiceSpec.STACK_LABEL, ""),
                 ComposeLabels.SERVICE,
-                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(""),
+                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec())
+                    .orElse(""),
                 ComposeLabels.ONE_OFF,
                 "False"))
         .stream()

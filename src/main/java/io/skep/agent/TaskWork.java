@@ -252,9 +252,12 @@ final class TaskWork {
       try {
         // The host may have restarted since the container was created.
         sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
-        ReusedContainer.firstTask(found.get()).ifPresent(first -> {
- sockets.inherit(task, first);
- files.inherit(task, first);});
+        ReusedContainer.firstTask(found.get())
+            .ifPresent(
+                first -> {
+                  sockets.inherit(task, first);
+                  files.inherit(task, first);
+                });
         Optional<String> failure = DriverValues.failure(task);
         if (failure.isPresent() && files.lacks(task)) {
           throw EngineException.refused(failure.get());
@@ -271,10 +274,7 @@ final class TaskWork {
       } catch (EngineException e) {
         throwIfTemporary(e);
         return StepResult.of(
-            taskStatuses.failed(
-                "starting",
-                START_FAILED + e.words(),
-                engine.inspect(task.name())));
+            taskStatuses.failed("starting", START_FAILED + e.words(), engine.inspect(task.name())));
       }
       if (connected) {
         networks.settle();

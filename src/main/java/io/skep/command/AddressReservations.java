@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The view shows an address as used only when the event is applied. Until then it is reserved
  * here, so that two commands at the same time get different ones.
  */
-final class AddressReservations {
+public final class AddressReservations {
   /**
    * For whom an address is reserved.
    *
@@ -63,7 +63,7 @@ final class AddressReservations {
   private final Map<AllocatedAddress, Held> reserved = new HashMap<>();
 
   /** Adds the addresses of the service to a command that sets its spec. */
-  CompletableFuture<CommandResult> service(
+  public CompletableFuture<CommandResult> service(
       Supplier<SwarmView> views,
       ServiceId id,
       ServiceCommand command,
@@ -104,7 +104,7 @@ final class AddressReservations {
   }
 
   /** Adds the addresses of the task to its assignment to a node. */
-  CompletableFuture<CommandResult> task(
+  public CompletableFuture<CommandResult> task(
       Supplier<SwarmView> views,
       TaskId id,
       TaskCommand command,

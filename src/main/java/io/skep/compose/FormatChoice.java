@@ -53,7 +53,9 @@ record FormatChoice(FileFormat format, String reason) {
           : new FormatChoice(declared.get(), FileFormat.KEY + " says so");
     }
     if (!unlabelled) {
-      return deployed.isOfCompose() ? new FormatChoice(FileFormat.COMPOSE, KEPT) : ofNew(model, takesOver);
+      return deployed.isOfCompose()
+          ? new FormatChoice(FileFormat.COMPOSE, KEPT)
+          : ofNew(model, takesOver);
     }
     // Skep 0.3.0 noted nothing, and went by the files. Its deployments may be forgotten.
     boolean isEarlier =

@@ -5,6 +5,7 @@ import io.skep.entity.network.Network;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -95,7 +96,7 @@ public final class NetworkFeed {
   }
 
   /** Returns what these events changed. */
-  static NetworkUpdate changes(SwarmView before, SwarmView after, List<LoggedEvent> events) {
+  public static NetworkUpdate changes(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     Parts parts = new Parts();
     Set<String> seen = new HashSet<>();
     Set<NetworkId> networks = new LinkedHashSet<>();
@@ -135,6 +136,9 @@ public final class NetworkFeed {
                   });
         }
         case SWARM -> {
+          if (before.has(Default.COMPOSE_CONTAINERS) != after.has(Default.COMPOSE_CONTAINERS)) {
+            tasks.addAll(after.tasks().keySet()); // Their aliases depend on it.
+          }
           if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
             after.nodes().keySet().forEach(each -> node(after, each).ifPresent(parts.nodes::add));
           }

@@ -10,6 +10,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.state.SlotHistory.Entry;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -91,6 +92,7 @@ public record SlotContainers(SwarmView view) {
   private static Optional<Entry> lastWithContainerOf(Task task, List<Entry> tasks) {
     String container = task.status().containerId();
     return tasks.reversed().stream()
+        .filter(each -> Objects.equals(each.task().nodeId(), task.nodeId()))
         .filter(
             each -> !container.isEmpty() && each.task().status().containerId().equals(container))
         .findFirst();

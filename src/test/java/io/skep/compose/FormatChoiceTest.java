@@ -6,6 +6,8 @@ import static io.skep.compose.Models.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.model.json.SpecJson;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +88,18 @@ final class FormatChoiceTest {
             read("{x-skep-format: compose, " + model.substring(1), "", deployed(earlier, ""))
                 .spec())
         .isEqualTo(earlier.spec());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', '', compose", "stack, '', stack", "'', stack, stack"})
+  void aTakeOverIsOfComposeUnlessToldOtherwise(String readAs, String declared, String format) {
+    ObjectNode body =
+        new YAMLMapper().createObjectNode().put("takeOver", true).put("readAs", readAs);
+    body.set("compose", Models.yaml(web("deploy: {replicas: 2}")));
+    if (!declared.isEmpty()) {
+      body.withObjectProperty("compose").put(FileFormat.KEY, declared);
+    }
+    assertThat(ComposeStack.of("shop", body).reading().format()).isEqualTo(format);
   }
 
   @Test

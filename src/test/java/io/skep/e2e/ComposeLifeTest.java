@@ -24,7 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EngineTest
 @Tag("exhaustive")
 final class ComposeLifeTest {
-  /** Each container counts its starts in a file outside of any volume, and answers with the peer. */
+  /**
+   * Each container counts its starts in a file outside of any volume, and answers with the peer.
+   */
   private static final String PROJECT =
       """
       x-server: &server
@@ -71,7 +73,9 @@ final class ComposeLifeTest {
       file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
       Files.writeString(file.resolveSibling("key.txt"), "sesame");
       if (daemon != null) {
-        daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1", "--task-history-limit=1");
+        daemon
+            .docker()
+            .ok("swarm", "init", "--advertise-addr", "127.0.0.1", "--task-history-limit=1");
       }
       up(1);
       check("up");
@@ -98,7 +102,8 @@ final class ComposeLifeTest {
       exec("host 1", "touch /crash");
       starts.merge("host 1", 1, Integer::sum);
       awaitStarts("host 1");
-      assertThat(host.docker().ok("inspect", "-f", "{{.State.Status}}", stopped)).isEqualTo("exited");
+      assertThat(host.docker().ok("inspect", "-f", "{{.State.Status}}", stopped))
+          .isEqualTo("exited");
       host.docker().ok("start", stopped);
       starts.merge("pair 2", 1, Integer::sum);
       check("docker stop and start");
@@ -169,7 +174,8 @@ final class ComposeLifeTest {
   private void awaitStarts(String slot) {
     await(slot + " has started " + starts.get(slot) + " times")
         .ignoreExceptions()
-        .untilAsserted(() -> assertThat(exec(slot, "wc -l </starts")).isEqualTo("" + starts.get(slot)));
+        .untilAsserted(
+            () -> assertThat(exec(slot, "wc -l </starts")).isEqualTo("" + starts.get(slot)));
   }
 
   private String exec(String slot, String script) {

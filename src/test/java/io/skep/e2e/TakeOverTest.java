@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A project that runs under Docker Compose moves to {@code skep deploy}, on a real engine. */
@@ -115,7 +116,7 @@ final class TakeOverTest {
       daemon.kill9();
       daemon.restart();
       assertThat(deploy("--take-over", "--wait", "shop").orThrow()).contains("needs no change");
-      assertThat(state(host)).isEqualTo("exited no");
+      assertThat(state(host)).isEqualTo("exited unless-stopped");
       assertThat(file.resolveSibling("new/pages")).isDirectory();
       assertNotes("shop_db.1", "open close open close open close open");
       for (String object : List.of("shop", "shop-db-1")) {
@@ -129,6 +130,58 @@ final class TakeOverTest {
       host.docker().ok("rm", "shop-db-1", "shop-web-1");
       deploy("shop").orThrow();
       assertNotes("shop_db.1", "open close open close open close open close open");
+    }
+  }
+
+  /** The proxy's network and namespace have users in another project, and its tag has moved. */
+  @Test
+  @Tag("exhaustive")
+  void otherProjectsStayConnected(EngineHost host) throws IOException {
+    String server = "command: httpd -f -h /etc, stop_signal: SIGKILL, restart: always";
+    String edge =
+        """
+        services: {proxy: {image: edge, %s, container_name: tunnel, networks: [front]}}
+        networks: {front: {name: front%s}}
+        """;
+    Path blog = Files.createDirectories(host.folder().resolve("blog")).resolve("compose.yaml");
+    Files.writeString(
+        blog,
+        """
+        services:
+          blog: {image: busybox, %s, networks: [front]}
+          client: {image: busybox, command: sleep 999, init: true, network_mode: "container:tunnel"}
+        networks: {front: {external: true}}
+        """
+            .formatted(server));
+    file = Files.createDirectories(host.folder().resolve("edge")).resolve("compose.yaml");
+    Files.writeString(file, edge.formatted(server, ""));
+    host.docker().ok("tag", "busybox", "edge");
+    composeUp(host, file);
+    composeUp(host, blog);
+    host.docker().ok("exec", "tunnel", "touch", "/etc/newer");
+    host.docker().ok("commit", "tunnel", "edge");
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      daemon = started;
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      Ran refused = deploy("--take-over", "edge");
+      assertThat(refused.exit()).as("%s", refused).isEqualTo(1);
+      assertThat(refused.out())
+          .containsPattern("network front: .*blog-blog-1.*external: true")
+          .containsPattern("container tunnel: .*blog-client-1");
+
+      Files.writeString(file, edge.formatted(server, ", external: true"));
+      host.docker().ok("stop", "blog-client-1");
+      assertThat(deploy("--take-over", "edge").orThrow())
+          .contains("files outside of its volumes (/etc/newer)");
+      daemon.docker().ok("exec", "edge_proxy.1", "wget", "-qO-", "blog/passwd");
+      host.docker().ok("exec", "blog-blog-1", "wget", "-qO-", "proxy/passwd");
+      assertThat(daemon.docker().ok("exec", "edge_proxy.1", "ls", "/etc")).doesNotContain("newer");
+
+      file = blog;
+      deploy("--take-over", "blog").orThrow();
+      daemon.docker().ok("exec", "blog_client.1", "wget", "-qO-", "localhost/passwd");
+    } finally {
+      host.removeContainers();
     }
   }
 

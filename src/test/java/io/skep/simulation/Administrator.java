@@ -106,7 +106,7 @@ final class Administrator {
   }
 
   /** With a short history, automation cannot learn from ended tasks what has run. */
-  private void limitHistory() {
+  void limitHistory() {
     long revision = swarm.view().cluster().value().revision();
     commands.cluster(
         new ClusterCommand.UpdateSwarm(

@@ -58,8 +58,10 @@ final class ComposeBench {
               .toList(),
           listeners.stream().filter(it -> query.ports().contains(it.port())).toList(),
           networks.stream().filter(query.networks()::contains).toList(),
- links.stream().filter(it -> query.takeOver() || query.networks().contains(it.network())).toList(),
- query.takeOver() ? files : List.of());
+          links.stream()
+              .filter(it -> query.takeOver() || query.networks().contains(it.network()))
+              .toList(),
+          query.takeOver() ? files : List.of());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import io.skep.command.AddressReservations;
 import io.skep.command.Commands;
 import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.DataRules;
@@ -71,6 +72,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -83,11 +85,17 @@ public class InMemoryCommands implements Commands {
   private final Map<String, Object> states = new HashMap<>();
   private final List<LoggedEvent> log = new ArrayList<>();
   private final LiveView view;
+  private @Nullable AddressReservations addresses;
   private UnaryOperator<Meta> stamp = UnaryOperator.identity();
 
   /** Creates it for this view. */
   public InMemoryCommands(LiveView view) {
     this.view = view;
+  }
+
+  /** Gives services and tasks their addresses, as a leader does. */
+  void allocateAddresses() {
+    addresses = new AddressReservations();
   }
 
   /** Has the metadata of all commands completed, as a leader does. */
@@ -126,14 +134,30 @@ public class InMemoryCommands implements Commands {
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
     SwarmView now = view.current();
     ServiceCommand allowed = now.cluster() == null ? command : ServiceRules.inFormat(now, command);
+    Function<ServiceCommand, CompletableFuture<CommandResult>> entity =
+        it ->
+            decide("service|" + id, new ServiceDecider(id.value()), it, meta).toCompletableFuture();
     return judged(
         ServiceRules.of(now, id, command),
-        () -> decide("service|" + id, new ServiceDecider(id.value()), allowed, meta));
+        () ->
+            addresses == null
+                ? entity.apply(allowed)
+                : addresses.service(
+                    view::current,
+                    id,
+                    allowed,
+                    ServiceRules.specAfter(now, id, allowed),
+                    meta.time(),
+                    entity));
   }
 
   @Override
   public CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta) {
-    return decide("task|" + id, new TaskDecider(id.value()), command, meta);
+    Function<TaskCommand, CompletableFuture<CommandResult>> entity =
+        it -> decide("task|" + id, new TaskDecider(id.value()), it, meta).toCompletableFuture();
+    return addresses == null
+        ? entity.apply(command)
+        : addresses.task(view::current, id, command, meta.time(), entity);
   }
 
   @Override

@@ -12,7 +12,9 @@ import io.skep.leader.nodework.TakeOvers;
 import io.skep.model.DeploymentId;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.VolumeRecord;
+import io.skep.model.inventory.ChangedFiles;
 import io.skep.model.inventory.FoundContainer;
+import io.skep.model.inventory.Inventory;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.deploy.draft.Draft;
@@ -104,6 +106,62 @@ final class StackTakeOverTest {
         .singleElement()
         .asString()
         .contains("s-db-1, s-web-1 on n2", "--take-over");
+  }
+
+  @Test
+  void aNetworkThatOthersUseStaysWhole() {
+    bench.on("n2").links.addAll(List.of(link("s-web-1", "front"), link("s-db-1", "s_default")));
+    assertThat(bench.plan(FILES).problems()).isEmpty();
+    assertThat(bench.plan(FILES).warnings())
+        .filteredOn(it -> it.startsWith("network"))
+        .singleElement()
+        .asString()
+        .contains("network front", "if other projects join that");
+
+    bench.on("n2").links.addAll(List.of(link("blog-1", "front"), link("tool", "s_default")));
+    assertThat(bench.plan(FILES).problems())
+        .hasSize(2)
+        .anyMatch(it -> it.matches("network front: .*blog-1 on n2.*name: front and external: true"))
+        .anyMatch(it -> it.matches("network s_default: .*tool on n2.*"));
+  }
+
+  @Test
+  void aNewNetworkDoesNotTakeTheNameOfOneInUse() {
+    bench.takesOver = false;
+    bench.on("n2").containers.clear();
+    bench.on("n3").links.add(link("blog-1", "s_default"));
+    assertThat(bench.plan(FILES).problems()).singleElement().asString().contains("blog-1 on n3");
+    bench.hidden = Set.of(Hidden.CONTAINERS);
+    assertThat(bench.plan(FILES).problems()).singleElement().asString().doesNotContain("blog");
+    bench.format = "stack";
+    assertThat(bench.plan(FILES).problems()).isEmpty();
+  }
+
+  @Test
+  void aNamespaceThatOthersUseStaysWhole() {
+    bench.on("n2").links.add(new Inventory.Link("s-db-1", "", "", "id-s-web-1"));
+    assertThat(bench.plan(FILES).problems()).isEmpty();
+    bench.on("n2").links.add(new Inventory.Link("torrent", "", "", "id-s-web-1"));
+    assertThat(bench.plan(FILES).problems())
+        .singleElement()
+        .asString()
+        .contains("container s-web-1", "torrent on n2");
+  }
+
+  @Test
+  void thePlanNamesTheFilesThatStayBehind() {
+    List<String> changed =
+        List.of(
+            "/d", "/d/a", "/etc", "/etc/key", "/etc-old", "/run", "/run/db.pid", "/tmp", "/x.db");
+    bench.on("n2").files.add(ChangedFiles.of("id-s-db-1", changed, List.of("/d")));
+    bench.on("n2").files.add(new Inventory.OwnFiles("id-s-web-1", List.of(), -1));
+    assertThat(bench.plan(FILES).warnings())
+        .anyMatch(it -> it.matches("container s-db-1: .*\\(/etc-old, /etc/key, /x.db\\).*"))
+        .anyMatch(it -> it.startsWith("container s-web-1: docker diff took too long"));
+  }
+
+  private static Inventory.Link link(String container, String network) {
+    return new Inventory.Link(container, "", network, "");
   }
 
   @Test

@@ -22,6 +22,7 @@ enum Pass {
           "agent.image.ImageCarrierTest",
           "agent.move.EngineVolumeMovesTest",
           "e2e.BuildPipelinesTest",
+          "e2e.ComposeLifeTest",
           "e2e.EngineRestartTest",
           "e2e.ImageCleanupTest",
           "e2e.OneNodeTest",

@@ -67,7 +67,13 @@ public final class MovedAway {
       }
     }
     return new Inventory(
-        kept, found.paths(), found.containers(), found.listeners(), found.networks(), found.links(), found.files());
+        kept,
+        found.paths(),
+        found.containers(),
+        found.listeners(),
+        found.networks(),
+        found.links(),
+        found.files());
   }
 
   /** Remembers that a volume has left for this host. */

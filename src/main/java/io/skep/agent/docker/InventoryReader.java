@@ -31,7 +31,8 @@ record InventoryReader(EngineApi api, boolean local) {
   Inventory read(InventoryQuery query, NodeId node) {
     List<FoundContainer> containers = new ArrayList<>();
     Set<String> published = new HashSet<>();
-    List<JsonNode> all = api.get("/containers/json", QueryString.of("all", 1)).valueStream().toList();
+    List<JsonNode> all =
+        api.get("/containers/json", QueryString.of("all", 1)).valueStream().toList();
     for (JsonNode listed : all) {
       FoundContainer container = container(listed, listed);
       container.ports().forEach(port -> published.add(port.port()));

@@ -24,7 +24,8 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
   List<Link> read(List<String> asked, List<FoundContainer> owners) {
     Set<String> networks = new HashSet<>(asked);
     containers.stream()
-        .filter(listed -> owners.stream().anyMatch(it -> it.id().equals(listed.path("Id").asText())))
+        .filter(
+            listed -> owners.stream().anyMatch(it -> it.id().equals(listed.path("Id").asText())))
         .flatMap(LinkReader::networksOf)
         .forEach(networks::add);
     if (networks.isEmpty() && owners.isEmpty()) {
@@ -74,6 +75,9 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
             .map(mode -> mode.substring(CONTAINER.length()))
             .toList();
     return owners.stream()
-        .filter(owner -> named.stream().anyMatch(it -> it.equals(owner.name()) || owner.id().startsWith(it)));
+        .filter(
+            owner ->
+                named.stream()
+                    .anyMatch(it -> it.equals(owner.name()) || owner.id().startsWith(it)));
   }
 }

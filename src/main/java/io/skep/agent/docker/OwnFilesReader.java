@@ -26,7 +26,8 @@ record OwnFilesReader(EngineApi api) {
   /** Returns an entry for each container that has such files, or for which that is not known. */
   List<OwnFiles> read(List<FoundContainer> containers) {
     ExecutorService threads =
-        Executors.newFixedThreadPool(MAX_CONCURRENT, Thread.ofVirtual().name("engine-call").factory());
+        Executors.newFixedThreadPool(
+            MAX_CONCURRENT, Thread.ofVirtual().name("engine-call").factory());
     try {
       List<Future<OwnFiles>> answers =
           threads.invokeAll(

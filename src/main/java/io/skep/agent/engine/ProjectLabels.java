@@ -23,7 +23,8 @@ public final class ProjectLabels {
   /** Returns the labels for a task's container; none unless it comes from a Compose file. */
   static Map<String, String> ofContainer(AssignedTask task) {
     String project = project(task).orElse(null);
-    String key = ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
+    String key =
+        ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
     if (project == null || key == null || OneOff.is(task.serviceId())) {
       return Map.of();
     }
@@ -35,7 +36,8 @@ public final class ProjectLabels {
         ComposeLabels.CONTAINER_NUMBER,
         Long.toString(Math.max(1, task.slot())),
         TaskLabels.COMPOSE_NAME,
-        ComposeService.containerName(task.serviceName(), task.serviceLabels(), task.spec(), task.slot())
+        ComposeService.containerName(
+                task.serviceName(), task.serviceLabels(), task.spec(), task.slot())
             .orElse(""));
   }
 

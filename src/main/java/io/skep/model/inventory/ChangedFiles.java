@@ -34,6 +34,7 @@ public final class ChangedFiles {
             .filter(path -> !TRANSIENT.matcher(path).matches())
             .filter(path -> targets.stream().noneMatch(it -> (path + "/").startsWith(it + "/")))
             .toList();
-    return new Inventory.OwnFiles(container, files.stream().limit(MAX_PATHS).toList(), files.size());
+    return new Inventory.OwnFiles(
+        container, files.stream().limit(MAX_PATHS).toList(), files.size());
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param containers those that are no tasks of this node, and those of the services asked for
  * @param listeners the ports at which programs of the host listen, except for its tasks
  * @param networks those that exist, and the subnets that are in use
- * @param links how containers depend on the networks that were asked for, and in a take-over on
- *     the networks and containers of the projects
+ * @param links how containers depend on the networks that were asked for, and in a take-over on the
+ *     networks and containers of the projects
  * @param files in a take-over: what the projects' containers have outside of their mounts
  */
 public record Inventory(

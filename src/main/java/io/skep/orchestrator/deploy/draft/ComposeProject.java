@@ -1,12 +1,12 @@
 package io.skep.orchestrator.deploy.draft;
 
-import io.skep.model.inventory.Inventory;
 import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.FoundContainer.Mounted;
+import io.skep.model.inventory.Inventory;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which services of a Compose file keep their image while the file names the same tag.
  * Compose does not follow a tag unasked, and a newer image may convert data beyond return.
  *
- * @param isCompose whether the files have Compose's meaning; other services follow their tags, unless they
- *     were taken over
+ * @param isCompose whether the files have Compose's meaning; other services follow their tags,
+ *     unless they were taken over
  * @param takesOver whether the new services take the place of a project's containers
  * @param updates whether the user has asked for the present image of each tag
  */

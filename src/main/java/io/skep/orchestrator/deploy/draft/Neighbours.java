@@ -40,7 +40,8 @@ record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Rema
             plan.isCompose() || plan.takesOver(),
             "network " + network,
             "the stack would be cut off from %s, in the engine's network of that name; %s%s"
-                .formatted(words(node, others), remedy, plan.isCompose() ? "" : " in a Compose file"));
+                .formatted(
+                    words(node, others), remedy, plan.isCompose() ? "" : " in a Compose file"));
       } else if (left.contains(network) && !network.startsWith(projectName() + "_")) {
         remarks.warn(
             "network " + network,
@@ -77,7 +78,9 @@ record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Rema
             link ->
                 project.all().stream()
                     .noneMatch(
-                        it -> it.node().equals(node) && it.container().name().equals(link.container())))
+                        it ->
+                            it.node().equals(node)
+                                && it.container().name().equals(link.container())))
         .filter(
             link ->
                 plan.draft().changes().services().stream()

@@ -59,7 +59,8 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
             steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList(),
             draft.changes().networks().stream()
                 .filter(_ -> !steps.isEmpty())
-                .flatMap(it -> Stream.concat(Stream.of(it.object().name()), ForeignNetworks.subnets(it)))
+                .flatMap(
+                    it -> Stream.concat(Stream.of(it.object().name()), ForeignNetworks.subnets(it)))
                 .toList()),
         takesOver && needsProject);
   }

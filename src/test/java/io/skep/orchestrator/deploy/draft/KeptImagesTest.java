@@ -84,6 +84,14 @@ final class KeptImagesTest {
   }
 
   @Test
+  void aTakeOverKeepsTheImageOfAStackFileToo() throws IOException {
+    ServiceSpec first = deploy(new KeptImages(false, true, false), DATA, "one");
+    assertThat(first.image()).isEqualTo("db:latest");
+    assertThat(deploy(KeptImages.NONE, DATA, "two")).isEqualTo(first);
+    assertThat(deploy(new KeptImages(false, false, true), DATA, "two").image()).endsWith("@two");
+  }
+
+  @Test
   void otherFormatsFollowTheTag() throws IOException {
     deploy(KeptImages.NONE, DATA, "one");
     assertThat(deploy(KeptImages.NONE, DATA, "two").image()).isEqualTo("db:latest@two");
