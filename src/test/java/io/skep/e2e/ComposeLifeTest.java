@@ -83,6 +83,15 @@ final class ComposeLifeTest {
       assertThat(host.docker().ok("volume", "ls", "-qf", "label=com.docker.compose.volume=data"))
           .isEqualTo("shop_data");
 
+      Path followed = host.folder().resolve("followed");
+      if (daemon != null) {
+        // It ends with the daemon.
+        daemon
+            .docker()
+            .prepare("service", "logs", "-f", "--raw", "shop_app")
+            .redirectOutput(followed.toFile())
+            .start();
+      }
       for (String slot : List.of("app 1", "app 1", "pair 2", "host 1")) {
         exec(slot, "touch /crash");
         starts.merge(slot, 1, Integer::sum);
@@ -91,6 +100,13 @@ final class ComposeLifeTest {
       if (daemon != null) {
         assertThat(daemon.docker().lines("service", "logs", "--raw", "shop_app"))
             .containsExactlyInAnyOrder("start 1", "start 2", "start 3");
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(Files.readAllLines(followed))
+                        .containsExactly("start 1", "start 2", "start 3"));
+        String newest = daemon.docker().lines("service", "ps", "-q", "shop_app").getFirst();
+        assertThat(daemon.docker().ok("service", "logs", "--raw", newest)).endsWith("start 3");
       }
 
       host.docker().ok("restart", container("app 1"));

@@ -6,7 +6,6 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.protocol.ByteBatches;
 import io.skep.protocol.LogLine;
@@ -142,7 +141,7 @@ final class LogStream implements ViewListener {
     List<Next> next = new ArrayList<>();
     for (TaskId id : wanted.tasks().apply(view)) {
       Versioned<Task> entry = view.tasks().get(id);
-      if (!over && entry != null && hasContainer(entry.value())) {
+      if (!over && entry != null && hasStarted(entry.value())) {
         progress
             .open(id, first ? request.options() : request.fromItsStart())
             .ifPresent(options -> next.add(new Next(id, entry.value(), options)));
@@ -153,10 +152,10 @@ final class LogStream implements ViewListener {
     return next;
   }
 
-  private static boolean hasContainer(Task task) {
-    ContainerStatus container = task.status().containerStatus();
-    String id = container == null ? null : container.containerId();
-    return id != null && !id.isEmpty();
+  /** An engine ends the log of a container that has not started at once, even for a follower. */
+  private static boolean hasStarted(Task task) {
+    return task.status().namesContainer()
+        && (task.status().hasProcess() || task.state().isAfter(TaskState.STARTING));
   }
 
   private void open(Next next) {
