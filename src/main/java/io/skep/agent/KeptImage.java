@@ -6,6 +6,7 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.PullPolicy;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
@@ -19,10 +20,13 @@ import java.util.stream.Stream;
  * earlier containers, since anybody may have moved the tag on the node. Its methods block.
  */
 record KeptImage(Engine engine, AssignedTask task) {
-  /** Whether the task's image is to be pulled. */
+  /** Whether the task's image is to be pulled. A restart never gets a newer one. */
   boolean needsPull() {
     return switch (policy()) {
-      case ALWAYS -> ImagePuller.mayDiffer(engine, name());
+      case ALWAYS ->
+          RestartLabel.marks(task.serviceLabels(), task.spec())
+              ? !engine.hasImage(name())
+              : ImagePuller.mayDiffer(engine, name());
       case MISSING, TAKEN_OVER -> !engine.hasImage(chosen());
       case NEVER -> false;
     };

@@ -146,7 +146,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
     if (watch.question != null) {
       return time.compareTo(watch.askedAt.plus(PATIENCE)) < 0 ? List.of() : giveUp(watch);
     }
-    if (replicas == 0) {
+    if (replicas == 0 || service.isStopped()) {
       watch.troubles.clear();
       return List.of();
     }

@@ -48,11 +48,12 @@ public final class CronPlanner implements Planner<ServiceId> {
   }
 
   /**
-   * Returns when the next run of a job is due; empty without a schedule. It is in the past while
-   * that run waits for the present one.
+   * Returns when the next run of a job is due; empty without a schedule, and while it is stopped.
+   * It is in the past while that run waits for the present one.
    */
   public static Optional<Instant> nextRun(Service service, Instant now) {
     return Optional.ofNullable(service.automation().servedUntil())
+        .filter(_ -> !service.isStopped())
         .map(served -> Schedule.isCorrection(served, now) ? now.minus(LOOK_BACK) : served)
         .flatMap(served -> service.schedule().flatMap(schedule -> schedule.after(served)));
   }

@@ -129,7 +129,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
       if (key != null) {
         used.add(key);
         steps.addAll(watch.troubles.followPause(service));
-        if (isDue(watch) && service.hasSettled()) {
+        if (isDue(watch) && service.hasSettled() && !service.isStopped()) {
           lookups
               .result(key)
               .filter(result -> isNews(watch, result))

@@ -17,6 +17,7 @@ import io.skep.cli.audit.WhyCommand;
 import io.skep.cli.backup.BackupCommand;
 import io.skep.cli.deploy.DeployCommand;
 import io.skep.cli.deploy.DeploymentCommands;
+import io.skep.cli.deploy.OperationCommand;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
@@ -80,6 +81,12 @@ final class CommandList {
               "Deploy",
               new Entry(
                   "deployment", DeploymentCommands.class, "List, follow and cancel deployments"),
+              new Entry(
+                  "stop",
+                  OperationCommand.Stop.class,
+                  "Stop a stack or service; without one, quickstart's daemon"),
+              new Entry("start", OperationCommand.Start.class, "Start a stopped stack or service"),
+              new Entry("restart", OperationCommand.Restart.class, "Restart a stack or service"),
               new Entry("plan", PlanCommand.class, "Preview a change to a service"),
               new Entry("promote", PromoteCommand.class, "Accept the canaries of an update"),
               new Entry("ps", PsCommand.class, "List the containers of tasks on all nodes")),
@@ -125,7 +132,6 @@ final class CommandList {
           group(
               "Set up",
               new Entry("quickstart", null, "Start a swarm of one node with a sample service"),
-              new Entry("stop", null, "Stop the daemon that quickstart started"),
               new Entry("context", ContextCommand.class, "Point the Docker CLI at Skep"),
               new Entry("docker-socket", null, "Serve Skep's API at /run/docker.sock"),
               new Entry(

@@ -81,6 +81,8 @@ public enum Feature {
   ADOPTED_DEFAULTS(5, "adopting other defaults"),
   BUILD_TAGS(
       5, "finding a build by its own tag", "it goes by its name while a manager is not upgraded"),
+  /** An earlier leader would keep the tasks of a stopped service running. */
+  STOPPED_SERVICES(5, "stopping, starting or restarting a service"),
   /** An earlier leader would ignore it. */
   DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
   /** An earlier node would take the container for that of its first task, and remove it. */

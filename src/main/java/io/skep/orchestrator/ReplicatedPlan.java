@@ -40,7 +40,12 @@ final class ReplicatedPlan {
     occupied.stream()
         .filter(slot -> !keptNumbers.contains(slot.slot().number()))
         .forEach(this::remove);
-    Set<Long> added = choice.fill(keptNumbers, wanted);
+    List<Long> stopped =
+        vacant.stream()
+            .filter(rollingUpdate::awaitsStart)
+            .map(slot -> slot.slot().number())
+            .toList();
+    Set<Long> added = choice.fill(keptNumbers, stopped, wanted);
     added.forEach(number -> service.createFirst(number, null, service.desiredIndex()));
     List<SlotTasks> refilled =
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();

@@ -1,5 +1,8 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
@@ -65,7 +68,20 @@ final class RollingUpdate {
     }
     return slot.newest().task().desired() != TaskState.REMOVE
         && !transitions.isState(UpdateState.ROLLBACK_STARTED)
-        && !restartSupervisor.mayRestart(slot, slot.newest());
+        && !restartSupervisor.mayRestart(slot, slot.newest())
+        && !awaitsStart(slot);
+  }
+
+  /**
+   * Whether the slot has had no task since its service was started after a stop. It gets one under
+   * any restart policy, unless its last task has done its work.
+   */
+  boolean awaitsStart(SlotTasks slot) {
+    Task last = slot.newest().task();
+    return last.revision() < service.service().automation().startedRevision()
+        && last.desired() == TaskState.SHUTDOWN
+        && (last.outcome() != TaskOutcome.COMPLETED
+            || RestartPolicy.of(last.spec()).alwaysRestarts());
   }
 
   /**

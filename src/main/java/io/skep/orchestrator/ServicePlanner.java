@@ -4,6 +4,7 @@ import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
@@ -16,6 +17,8 @@ import io.skep.model.limit.Limits;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -77,6 +80,9 @@ public final class ServicePlanner implements Planner<ServiceId> {
    * Plans from all slots; returns how to get a window for the plans that follow, if there is one.
    */
   static Supplier<@Nullable Window> draft(ServiceContext service) {
+    if (service.service().isStopped()) {
+      endUpdate(service);
+    }
     if (service.service().rests() && !service.isJob()) {
       SlotTasks.byNumber(service.view(), service.id()).stream()
           .flatMap(slot -> slot.wanted().stream())
@@ -100,6 +106,26 @@ public final class ServicePlanner implements Planner<ServiceId> {
     }
     new JobPlan(service).draftGlobal();
     return () -> null;
+  }
+
+  /**
+   * Completes every update and rollback of a stopped service at once. The Docker CLI would
+   * otherwise wait for tasks that never come.
+   */
+  private static void endUpdate(ServiceContext service) {
+    UpdateStatus status = service.service().updateStatus();
+    if (status == null || status.completedAt() == null) {
+      UpdateStatus done =
+          new UpdateStatus(
+              UpdateState.COMPLETED, service.now(), service.now(), "the service is stopped");
+      service
+          .draft()
+          .add(
+              new PlannedCommand.ToService(
+                  service.id(),
+                  new SetUpdateStatus(service.service().revision(), done),
+                  service.desiredIndex()));
+    }
   }
 
   @Override

@@ -91,8 +91,11 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
         && slot.wanted().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
-  /** Selects the free slots to fill: those with data that were used last, then the lowest. */
-  SortedSet<Long> fill(Set<Long> taken, long wanted) {
+  /**
+   * Selects the free slots to fill: those with data that were used last, then those that were
+   * stopped, then the lowest.
+   */
+  SortedSet<Long> fill(Set<Long> taken, List<Long> stopped, long wanted) {
     SortedSet<Long> added = new TreeSet<>();
     withData.entrySet().stream()
         .filter(slot -> !taken.contains(slot.getKey()))
@@ -101,6 +104,11 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
                 .thenComparing(Map.Entry::getKey))
         .limit(wanted - taken.size())
         .forEach(slot -> added.add(slot.getKey()));
+    for (long number : stopped) {
+      if (taken.size() + added.size() < wanted) {
+        added.add(number);
+      }
+    }
     for (long number = 1; taken.size() + added.size() < wanted; number++) {
       if (!taken.contains(number)) {
         added.add(number);

@@ -5,6 +5,7 @@ import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
@@ -94,9 +95,15 @@ public record Deployments(
     var next = all.plus(id, before.with(after, logged.index(), event instanceof DeploymentFailed));
     return after.state().hasEnded()
         ? new Deployments(next, underWay.minus(id))
-            .keeping(KEPT_OF_A_STACK, each -> each.spec().stack().equals(after.spec().stack()))
+            .keeping(KEPT_OF_A_STACK, each -> countTogether(each.spec(), after.spec()))
             .keeping(KEPT, _ -> true)
         : new Deployments(next, underWay);
+  }
+
+  /** Stops and restarts must not push out the deployment that has the stack's order. */
+  private static boolean countTogether(DeploymentSpec one, DeploymentSpec other) {
+    return one.stack().equals(other.stack())
+        && (one.operation() == null) == (other.operation() == null);
   }
 
   private Deployments keeping(int most, Predicate<Deployment> among) {

@@ -79,6 +79,9 @@ final class Shortages implements Course.TaskListener {
   }
 
   private static long wanted(@Nullable Versioned<Service> service, Count count) {
+    if (service != null && service.value().isStopped()) {
+      return 0;
+    }
     ServiceMode mode = service == null ? null : service.value().spec().mode();
     if (mode == null) {
       return service == null ? 0 : 1;

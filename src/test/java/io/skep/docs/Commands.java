@@ -53,7 +53,15 @@ final class Commands {
       Stream.concat(options.stream(), Stream.of("--help", "-h"))
           .distinct()
           .forEach(option -> command.addOption(OptionSpec.builder(option).build()));
-      skep.addSubcommand(name, command);
+      CommandLine shared = skep.subcommands().get(name);
+      if (shared == null) {
+        skep.addSubcommand(name, command);
+      } else {
+        // With a name, the launcher passes "stop" on.
+        command.options().stream()
+            .filter(option -> shared.getCommandSpec().findOption(option.longestName()) == null)
+            .forEach(option -> shared.getCommandSpec().addOption(option.toBuilder().build()));
+      }
     }
     return skep;
   }

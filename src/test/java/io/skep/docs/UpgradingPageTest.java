@@ -99,6 +99,7 @@ final class UpgradingPageTest {
       case TASK_PROBES -> "../nodes.md#handle-a-node-failure";
       case MIGRATION -> "../migrating.md";
       case DATA_HOSTS, START_AFTER -> "storage.md#labels-for-existing-data";
+      case STOPPED_SERVICES -> "../deploy.md#stop-start-and-restart";
       case DATA_MOVES -> "../volumes.md#move-data-to-another-node";
     };
   }

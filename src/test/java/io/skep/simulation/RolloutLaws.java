@@ -178,6 +178,7 @@ final class RolloutLaws {
         || node == null
         || node.isDown()
         || node.isDrained()
+        || service.isStopped()
         || Moves.stopping(view, task).isPresent()
         || view.shared().homes().returnOf(task).isPresent()
         || (task.spec().containerSpec().mounts() != null

@@ -14,10 +14,13 @@ import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
 import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.node.NodeCommand.UpdateNode;
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.DeploymentId;
@@ -40,6 +43,7 @@ import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.KeptImages;
+import io.skep.orchestrator.deploy.draft.OperationDraft;
 import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackImages;
@@ -60,6 +64,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated swarm of three nodes to which stacks are deployed, under the {@link StackLaws}. */
@@ -208,6 +213,17 @@ final class StackBench {
         tools());
   }
 
+  /** Drafts an operation on these services, or without any on the whole stack. */
+  Draft operation(Operation operation, String... services) {
+    return OperationDraft.of(
+        swarm.view(),
+        USUAL.doing(operation),
+        Stream.of(services).map(name -> "s_" + name).toList(),
+        past(),
+        swarm.clock().instant(),
+        Limits.DEFAULT);
+  }
+
   DeploymentForecast.Outcome forecast(Draft draft) {
     return DeploymentForecast.of(swarm.view(), draft.started(), swarm.user(), Effort.FULL);
   }
@@ -298,6 +314,18 @@ final class StackBench {
                 service(name).revision(),
                 null,
                 UpdateService.Source.EDITED),
+            swarm.user());
+  }
+
+  /** Scales a service as the autoscaler would. */
+  void autoscale(String name, long replicas) {
+    ServiceSpec spec = StackFile.scaled(service(name).spec(), replicas);
+    swarm
+        .users()
+        .service(
+            id(name),
+            new ChangeAutomatically(
+                Automatic.Kind.SCALING, spec, service(name).revision(), 0, "load", null),
             swarm.user());
   }
 

@@ -68,10 +68,17 @@ final class StackLaws implements TrialSwarm.Listener {
               .ifPresent(
                   cause -> {
                     ServiceId id = new ServiceId(logged.id());
+                    stopsLast(before, id, cause);
                     service(
                         after.service(id).or(() -> before.service(id)).orElseThrow().value().name(),
                         cause.back());
                   });
+      case TaskCreated task
+          when after
+              .service(task.serviceId())
+              .filter(it -> it.value().isStopped() && it.value().revision() == task.revision())
+              .isPresent() ->
+          throw new LawBroken("a stopped service gets no task", task.serviceName());
       case TaskCreated task
           when task.desired() == TaskState.COMPLETE && takenBack.contains(task.serviceName()) ->
           Laws.hold(
@@ -99,6 +106,34 @@ final class StackLaws implements TrialSwarm.Listener {
                                         volume, _ -> OneOff.ownerName(task.serviceName()))
                                     .equals(OneOff.ownerName(task.serviceName())),
                                 volume)));
+  }
+
+  private void stopsLast(SwarmView view, ServiceId id, DeploymentCause cause) {
+    changes.services().stream()
+        .filter(step -> step.id().equals(id) && step.stops() && !cause.back())
+        .flatMap(step -> step.dependencies().stream())
+        .flatMap(client -> changes.service(client.service()).stream())
+        .filter(ServiceStep::stops)
+        .forEach(
+            client ->
+                Laws.hold(
+                    "a service stops after its clients",
+                    view.shared()
+                            .deployments()
+                            .get(cause.id())
+                            .orElseThrow()
+                            .finished(client.name(), false)
+                            .isPresent()
+                        && view.tasksOf(client.id()).stream()
+                            .map(task -> view.task(task).orElseThrow().value())
+                            .noneMatch(
+                                task ->
+                                    task.state() == TaskState.RUNNING
+                                        && view.node(task.nodeId())
+                                            .orElseThrow()
+                                            .value()
+                                            .isReady()),
+                    client.name()));
   }
 
   private void note(SwarmView view, Task task) {

@@ -7,6 +7,7 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.FinishStep;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.model.DeploymentId;
 import io.skep.model.spec.ServiceSpec;
@@ -14,12 +15,16 @@ import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.testdata.Seeds;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Random stacks are deployed, cancelled and undone while leaders, commands and hosts fail. */
+/**
+ * Random stacks are deployed, cancelled, undone, stopped and started while leaders, commands and
+ * hosts fail.
+ */
 final class StackLawsTest {
   private static final int SEEDS = Integer.getInteger("skep.simulation.seeds", 1_000) / 8;
 
@@ -115,8 +120,41 @@ final class StackLawsTest {
       if (chance.in(0.3)) {
         bench.deploy(bench.undo(id));
         assertThat(StackLaws.specs(bench.swarm.view())).isEqualTo(before);
+      } else if (chance.half()) {
+        operations(bench, chance);
+        assertThat(bench.draft(StackBench.USUAL, config, services).changes().any())
+            .as("a repetition after a start has changes")
+            .isFalse();
+        if (chance.in(0.3)) {
+          bench.deploy(bench.operation(Operation.STOP)); // The next deployment has to start it.
+        }
       }
     }
+  }
+
+  /** Stops, starts and restarts parts of the stack, and ends with all of it running. */
+  private static void operations(StackBench bench, Chance chance) {
+    long running = containers(bench);
+    long runs = bench.service("job").revision();
+    for (int i = 0; i < 3; i++) {
+      Operation operation = chance.any(Operation.values());
+      boolean isWhole = chance.half();
+      Draft draft =
+          isWhole ? bench.operation(operation) : bench.operation(operation, chance.any("a", "b"));
+      assertThat(bench.get(bench.deploy(draft)).state()).isEqualTo(DeploymentState.SUCCEEDED);
+      if (isWhole) {
+        assertThat(containers(bench)).isEqualTo(operation == Operation.STOP ? 0 : running);
+      }
+    }
+    bench.deploy(bench.operation(Operation.START));
+    assertThat(containers(bench)).isEqualTo(running);
+    assertThat(bench.service("job").revision()).as("the runs of the job").isEqualTo(runs);
+  }
+
+  /** Counts them once those of removed services and replaced tasks have had time to end. */
+  private static long containers(StackBench bench) {
+    bench.swarm.run(Duration.ofSeconds(15));
+    return bench.swarm.nodes().stream().mapToLong(node -> node.running().size()).sum();
   }
 
   private static void trouble(StackBench bench, Chance chance) {

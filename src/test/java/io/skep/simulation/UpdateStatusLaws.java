@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.state.LoggedEvent;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +14,8 @@ final class UpdateStatusLaws {
 
   void event(LoggedEvent logged) {
     switch (logged.recorded().event()) {
+      // A pruned service can come back stopped, and each revision of that has a status.
+      case ServiceEvent.ServiceCreated it when StoppedLabel.isOn(it.spec()) -> {}
       case ServiceEvent.ServiceCreated it -> unchanged.put(logged.id(), it.spec().withMode(null));
       case ServiceEvent.ServiceUpdated it ->
           unchanged.computeIfPresent(

@@ -11,6 +11,7 @@ import io.skep.api.deploy.FoundDeployment;
 import io.skep.audit.history.DeploymentSummary;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Cause;
 import io.skep.model.Decrypter;
@@ -73,6 +74,10 @@ final class DeploymentRequests {
   static RequestActions undo(RequestContext it) throws IOException {
     JsonNode body = body(it);
     return of(it, Drafts.ofUndo(it.swarm(), it.view(), pin(it), body, meta(it)));
+  }
+
+  static RequestActions operation(RequestContext it, Operation operation) throws IOException {
+    return of(it, Drafts.ofOperation(it.swarm(), it.view(), operation, it.asked(), body(it)));
   }
 
   /** The rollback is part of what its author was allowed. To stop half way is not. */

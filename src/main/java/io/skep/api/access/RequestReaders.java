@@ -14,6 +14,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.SecretKind;
+import io.skep.entity.deployment.Operation;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.util.List;
@@ -68,6 +69,9 @@ final class RequestReaders {
           entry("release-volume", VolumeRequests::release),
           entry("deploy", DeploymentRequests::deploy),
           entry("undo", DeploymentRequests::undo),
+          entry("stop", it -> DeploymentRequests.operation(it, Operation.STOP)),
+          entry("start", it -> DeploymentRequests.operation(it, Operation.START)),
+          entry("restart", it -> DeploymentRequests.operation(it, Operation.RESTART)),
           entry("cancel", DeploymentRequests::cancel),
           entry("change-policy", PolicyRequests::any),
           entry("define-role", it -> PolicyRequests.ofBody(it, PolicyRequests::role)),

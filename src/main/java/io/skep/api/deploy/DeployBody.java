@@ -16,6 +16,7 @@ import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 record DeployBody(JsonNode json) {
   static final Set<String> OF_CANCEL = Set.of("message", "rollback");
   static final Set<String> OF_UNDO = with(OF_CANCEL, "commit", "timeout", "allowPending", "plan");
+  static final Set<String> OF_OPERATION =
+      Set.of("services", "message", "timeout", "allowPending", "plan");
   static final Set<String> OF_DEPLOY =
       with(
           OF_UNDO,
@@ -80,6 +83,19 @@ record DeployBody(JsonNode json) {
         timeout.toSeconds(),
         flag("allowPending", false),
         flag("rollback", true));
+  }
+
+  /** Returns the services that an operation names; none stands for the whole stack. */
+  List<String> services() {
+    JsonNode names =
+        field(
+            "services",
+            list ->
+                list.isArray()
+                    && !list.isEmpty()
+                    && list.valueStream().allMatch(JsonNode::isTextual),
+            "a list of at least one name");
+    return names.valueStream().map(JsonNode::asText).toList();
   }
 
   /** Returns what the client says of its project; the model of Compose has at least the name. */

@@ -19,6 +19,7 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.command.admission.DeploymentRules;
 import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.Operation;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -70,6 +72,9 @@ public final class DeployRoutes {
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .post("/skep/v1/stacks/{id}/deploy", handler(DeployRoutes::ofStack))
+        .post("/skep/v1/stacks/{id}/stop", handler(Operation.STOP))
+        .post("/skep/v1/stacks/{id}/start", handler(Operation.START))
+        .post("/skep/v1/stacks/{id}/restart", handler(Operation.RESTART))
         .post(
             "/skep/v1/deployments/{id}/undo",
             handler((swarm, view, request, body, _) -> ofUndo(swarm, view, request, body)));
@@ -96,10 +101,35 @@ public final class DeployRoutes {
   }
 
   private Handler handler(Drafter drafter) {
+    return planning(request -> planned(request, drafter));
+  }
+
+  /** An operation keeps images, logins and storage, so it asks neither nodes nor registries. */
+  private Handler handler(Operation operation) {
+    Drafter drafter =
+        (swarm, view, request, body, _) ->
+            Drafts.ofOperation(swarm, view, operation, request.variable("id"), body);
+    return planning(
+        request -> {
+          ActiveSwarm swarm = gate.manager();
+          return swarm
+              .questions()
+              .answer(
+                  Questions.Kind.PLANS,
+                  request,
+                  () -> {
+                    Drafted drafted = drafted(swarm, request, drafter, Optional.empty());
+                    return forecast(swarm, request, drafted, drafted.checks().draft());
+                  });
+        });
+  }
+
+  private Handler planning(Function<ApiRequest, CompletionStage<Planned>> planner) {
     Handler tried =
         gate.reading(
             request ->
-                planned(request, drafter)
+                planner
+                    .apply(request)
                     .thenApply(planned -> ApiResponse.json(200, json(request, planned))));
     Handler real =
         gate.leading(
@@ -111,7 +141,8 @@ public final class DeployRoutes {
                         EntityKind.DEPLOYMENT,
                         request.variable("id"),
                         () ->
-                            planned(request, drafter)
+                            planner
+                                .apply(request)
                                 .thenCompose(planned -> start(request, planned)))));
     return request -> {
       // A misspelt dry run must not deploy.
@@ -145,7 +176,12 @@ public final class DeployRoutes {
                             threads.answer(
                                 Questions.Kind.PLANS,
                                 request,
-                                () -> forecast(swarm, request, drafted, answers))))
+                                () ->
+                                    forecast(
+                                        swarm,
+                                        request,
+                                        drafted,
+                                        drafted.checks().completed(answers)))))
         .thenCompose(planned -> withKeptImages(swarm, request, planned))
         .thenCompose(
             planned ->
@@ -214,8 +250,7 @@ public final class DeployRoutes {
   }
 
   private static Planned forecast(
-      ActiveSwarm swarm, ApiRequest request, Drafted drafted, Inventories answers) {
-    Draft checked = drafted.checks().completed(answers);
+      ActiveSwarm swarm, ApiRequest request, Drafted drafted, Draft checked) {
     requireSame(drafted.shown(), checked);
     Draft draft = drafted.images().map(images -> images.completed(checked)).orElse(checked);
     return new Planned(

@@ -45,7 +45,7 @@ final class DeployedStacks {
             .newest(
                 each ->
                     each.spec().stack().equals(stack)
-                        && each.spec().undoes() == null
+                        && each.spec().hasFiles()
                         && each.state() != DeploymentState.ROLLED_BACK)
             .stream()
             .map(id -> Objects.requireNonNullElse(all.get(id).orElseThrow().spec().format(), ""))

@@ -55,6 +55,7 @@ final class DeploymentJson {
     }
     Optional.ofNullable(origin.approver()).ifPresent(name -> json.put("approver", name));
     Optional.ofNullable(spec.undoes()).ifPresent(other -> json.put("undoes", other.value()));
+    Optional.ofNullable(spec.operation()).ifPresent(it -> json.put("operation", it.word()));
     DeploymentFailed failure = deployment.failure();
     if (failure != null) {
       json.put("reason", failure.reason());

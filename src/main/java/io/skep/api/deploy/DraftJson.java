@@ -62,6 +62,7 @@ public record DraftJson(Draft draft, Masking masking) {
             .put("plan", draft.fingerprint())
             .put("changes", draft.changes().any());
     Optional.ofNullable(draft.spec().undoes()).ifPresent(id -> json.put("undoes", id.value()));
+    Optional.ofNullable(draft.spec().operation()).ifPresent(it -> json.put("operation", it.word()));
     json.set("objects", objects());
     ArrayNode services = json.putArray("services");
     draft.changes().services().stream()
@@ -160,6 +161,9 @@ public record DraftJson(Draft draft, Masking masking) {
     List<Difference> differences = differences(step);
     if (!differences.isEmpty()) {
       return Difference.words(differences);
+    }
+    if (step.stops()) {
+      return "it is stopped already, but not all its tasks are";
     }
     return to.spec().runsToCompletion()
         ? "the job runs again"

@@ -6,6 +6,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
@@ -16,10 +17,13 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.StackChanges;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
+import io.skep.model.display.PlainText;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
@@ -30,6 +34,7 @@ import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.NodeChecks;
+import io.skep.orchestrator.deploy.draft.OperationDraft;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
@@ -250,6 +255,38 @@ public final class Drafts {
           "deployment %s has failed, and is taken back already; to undo an earlier one, give its ID from 'skep deployment ls'"
               .formatted(found.id()));
     }
+    if (found.value().spec().operation() == Operation.RESTART) {
+      throw new ApiException(
+          400, "deployment %s is a restart, which cannot be undone".formatted(found.id()));
+    }
     return UndoDraft.of(view, spec, found.changes(swarm.history(), view), tools(swarm, meta));
+  }
+
+  /** Drafts the deployment that stops, starts or restarts a stack, or some of its services. */
+  public static Draft ofOperation(
+      ActiveSwarm swarm, SwarmView view, Operation operation, String stack, JsonNode json) {
+    DeployBody body = DeployBody.of(json, DeployBody.OF_OPERATION);
+    if (!view.allows(Feature.STOPPED_SERVICES)) {
+      throw ErrorResponses.of(Feature.STOPPED_SERVICES.refusal());
+    }
+    Set<String> members = OperationDraft.members(view, stack).keySet();
+    if (members.isEmpty()) {
+      throw new ApiException(404, "stack %s not found".formatted(stack));
+    }
+    for (String name : body.services()) {
+      if (!members.contains(name)) {
+        throw new ApiException(
+            404,
+            "service %s not found (expected: the full name of a service of the stack %s)"
+                .formatted(PlainText.quoted(name), stack));
+      }
+    }
+    return OperationDraft.of(
+        view,
+        body.spec(stack, null).doing(operation),
+        body.services(),
+        new FormerObjects(swarm.history()),
+        Instant.now(),
+        swarm.limits());
   }
 }

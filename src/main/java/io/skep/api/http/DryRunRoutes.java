@@ -19,6 +19,9 @@ final class DryRunRoutes {
           "/skep/v1/data/prune",
           "/skep/v1/upgrade/defaults",
           "/skep/v1/stacks/{id}/deploy",
+          "/skep/v1/stacks/{id}/stop",
+          "/skep/v1/stacks/{id}/start",
+          "/skep/v1/stacks/{id}/restart",
           "/skep/v1/deployments/{id}/undo");
 
   private DryRunRoutes() {}

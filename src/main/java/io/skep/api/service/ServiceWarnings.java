@@ -12,6 +12,7 @@ import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
@@ -41,6 +42,11 @@ public final class ServiceWarnings {
         .flatMap(view::serviceNamed)
         .flatMap(view::service)
         .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value())));
+    if (StoppedLabel.isOn(spec)) {
+      warnings.add(
+          "service %s is stopped, and gets no tasks until you run 'skep start %s'"
+              .formatted(spec.name(), spec.name()));
+    }
     warnings.addAll(notices);
     return warnings.isEmpty() ? null : warnings;
   }

@@ -29,6 +29,7 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
@@ -111,14 +112,15 @@ public record ServiceWrite(
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
     boolean keepsLogin = RollbackLogin.stays(view, found.id(), revision.spec());
+    ServiceSpec spec = StoppedLabel.started(revision.spec());
     var revert =
         new RevertService(
-            revision.spec(),
+            spec,
             revision.number(),
             ServiceVersions.seenRevision(request, found.entry()),
             manualRollback(request),
             keepsLogin ? found.value().registryAuth() : revision.registryAuth());
-    return rollback(found, revert, revision.spec(), revision.registryAuth());
+    return rollback(found, revert, spec, revision.registryAuth());
   }
 
   /** Returns the registry login that the command gives an existing service. */

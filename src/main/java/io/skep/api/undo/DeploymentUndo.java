@@ -10,6 +10,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Json;
 import io.skep.audit.undo.StackCommand;
+import io.skep.entity.deployment.Operation;
 import io.skep.model.EntityKind;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.Deployments;
@@ -43,11 +44,16 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
 
   /**
    * Returns the last deployment, unless Docker's client came after it. One that was taken back
-   * counts too, or an undo after a failure would go back one release too far.
+   * counts too, or an undo after a failure would go back one release too far. A restart leaves
+   * nothing to undo.
    */
   private Optional<FoundDeployment> lastOf(String stack) {
     Deployments all = now.shared().deployments();
-    return all.newest(each -> each.spec().stack().equals(stack)).stream()
+    return all
+        .newest(
+            each ->
+                each.spec().stack().equals(stack) && each.spec().operation() != Operation.RESTART)
+        .stream()
         .findFirst()
         .filter(
             id ->

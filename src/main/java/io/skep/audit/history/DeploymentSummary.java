@@ -9,6 +9,7 @@ import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
@@ -30,7 +31,9 @@ public final class DeploymentSummary {
 
   private static List<String> notes(DeploymentSpec spec) {
     DeploymentId undone = spec.undoes();
+    Operation operation = spec.operation();
     return Stream.of(
+            operation == null ? "" : "to " + operation.word(),
             spec.message().isEmpty() ? "" : '"' + spec.message() + '"',
             spec.commit().isEmpty() ? "" : "commit " + spec.commit(),
             undone == null ? "" : "to undo " + DisplayNames.brief(undone.value()))

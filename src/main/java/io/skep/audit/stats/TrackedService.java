@@ -2,6 +2,7 @@ package io.skep.audit.stats;
 
 import io.skep.model.NodeId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
@@ -80,7 +81,7 @@ final class TrackedService {
   }
 
   private long wanted() {
-    if (removed || isHidden || spec.runsToCompletion()) {
+    if (removed || isHidden || spec.runsToCompletion() || StoppedLabel.isOn(spec)) {
       return 0;
     }
     if (spec.isGlobal()) {

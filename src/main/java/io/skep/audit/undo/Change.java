@@ -4,6 +4,7 @@ import io.skep.entity.service.AutomatedSpecs;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -47,8 +48,8 @@ record Change(@Nullable Record old, Record changed) {
   }
 
   /**
-   * Takes over the marks of what has happened and cannot be taken back: a rebalance, and a forced
-   * run of a scheduled job, which an older counter would repeat.
+   * Takes over the marks of what has happened and cannot be taken back: a rebalance, a restart, and
+   * a forced run of a scheduled job, which an older counter would repeat.
    */
   private static ServiceSpec marked(ServiceSpec spec, ServiceSpec now) {
     ServiceSpec moved =
@@ -59,7 +60,7 @@ record Change(@Nullable Record old, Record changed) {
     TaskSpec present = now.taskTemplate();
     return Schedule.isAsked(now) && task != null && present != null
         ? moved.withTaskTemplate(task.withForceUpdate(present.forceUpdate()))
-        : moved;
+        : RestartLabel.keptIn(moved, now);
   }
 
   private static String tag(ServiceSpec spec) {

@@ -11,6 +11,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.deploy.RollbackOption;
 import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
@@ -47,6 +48,7 @@ public final class UndoCommand implements Callable<Integer> {
   @Mixin private final RevealOption reveal = new RevealOption();
 
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
+  @Mixin private final RollbackOption rollback = new RollbackOption();
 
   @Parameters(
       paramLabel = "REQUEST",
@@ -124,7 +126,7 @@ public final class UndoCommand implements Callable<Integer> {
           reveal,
           new RolloutOptions.Target(
               plan.at("/steps/0/name").asText(), plan.at("/steps/0/path").asText()),
-          PlainJson.MAPPER.createObjectNode(),
+          rollback.addTo(PlainJson.MAPPER.createObjectNode()),
           consent);
     }
     if (apiClientOptions.json) {

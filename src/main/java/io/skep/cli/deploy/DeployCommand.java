@@ -43,6 +43,7 @@ public final class DeployCommand implements Callable<Integer> {
   @Mixin private final Consent consent = new Consent();
   @Mixin private final ComposeOptions compose = new ComposeOptions();
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
+  @Mixin private final RollbackOption rollback = new RollbackOption();
   @Mixin private final RevealOption reveal = new RevealOption();
 
   @Parameters(paramLabel = "STACK", description = "the name of the stack")
@@ -111,7 +112,7 @@ public final class DeployCommand implements Callable<Integer> {
             "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
             builds::requireOwnImages,
             builds::release),
-        body,
+        rollback.addTo(body),
         consent);
   }
 

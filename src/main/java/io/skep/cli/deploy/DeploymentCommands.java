@@ -61,6 +61,7 @@ public final class DeploymentCommands {
           DeploymentWatch.state(each),
           each.path("commit").asText().replaceFirst("^([0-9a-f]{12})[0-9a-f]+$", "$1"),
           (each.has("undoes") ? "(undoes " + brief(each.path("undoes")) + ") " : "")
+              + (each.has("operation") ? "(" + each.path("operation").asText() + ") " : "")
               + each.path("message").asText().lines().findFirst().orElse(""));
     }
     return table;

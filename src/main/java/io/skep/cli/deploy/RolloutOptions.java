@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options and the course that {@code skep deploy} shares with the undo of a deployment. */
+/** The options and the course that {@code skep deploy} shares with undos, stops and starts. */
 public final class RolloutOptions {
   private static final Pattern BUSY = Pattern.compile("has the deployment (\\w+) under way");
   private static final Duration USUAL_WAIT = Duration.ofMinutes(10);
@@ -39,9 +39,6 @@ public final class RolloutOptions {
 
   @Option(names = "--allow-pending", description = "deploy although some tasks find no node")
   boolean allowPending;
-
-  @Option(names = "--no-rollback", description = "leave the stack as it is if the deployment fails")
-  boolean stays;
 
   @Option(
       names = {"-d", "--detach"},
@@ -74,10 +71,7 @@ public final class RolloutOptions {
       Target target,
       ObjectNode body,
       Consent consent) {
-    body.put("message", message)
-        .put("timeout", timeout)
-        .put("allowPending", allowPending)
-        .put("rollback", !stays);
+    body.put("message", message).put("timeout", timeout).put("allowPending", allowPending);
     PrintWriter out = consent.text();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
     long end =
@@ -138,13 +132,14 @@ public final class RolloutOptions {
     }
     if (!plan.path("changes").asBoolean()) {
       target.accepted().run();
-      out.println("The stack " + plan.path("stack").asText() + " needs no change.");
+      out.println(
+          plan.has("operation")
+              ? "There is nothing to " + plan.path("operation").asText() + "."
+              : "The stack " + plan.path("stack").asText() + " needs no change.");
       result.put("state", "unchanged");
       return 0;
     }
-    boolean isUndo = !target.path().endsWith("/deploy");
-    if (!consent.isGiven(
-        isUndo ? "Undo?" : "Deploy?", isUndo ? InScript.PREVIEWS : InScript.ASKS_OR_ACTS)) {
+    if (!isWanted(consent, plan)) {
       result.put("state", "planned");
       return 0;
     }
@@ -152,6 +147,15 @@ public final class RolloutOptions {
     String id = start(client, target.path(), body, result);
     target.accepted().run();
     return follow(client, out, id, result);
+  }
+
+  private static boolean isWanted(Consent consent, JsonNode plan) {
+    if (plan.has("operation")) {
+      return consent.isGiven("Continue?", InScript.ACTS);
+    }
+    return plan.has("undoes")
+        ? consent.isGiven("Undo?", InScript.PREVIEWS)
+        : consent.isGiven("Deploy?", InScript.ASKS_OR_ACTS);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

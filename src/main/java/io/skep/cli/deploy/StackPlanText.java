@@ -32,7 +32,7 @@ final class StackPlanText {
       plan.path("services")
           .valueStream()
           .filter(each -> !isKept(each))
-          .forEach(each -> service(out, each));
+          .forEach(each -> service(out, each, plan.path("operation").asText()));
       objects(out, plan, true);
       String kept =
           joined(
@@ -95,8 +95,9 @@ final class StackPlanText {
     out.printf("  %-7s%s%n", action + " ", what);
   }
 
-  private static void service(PrintWriter out, JsonNode service) {
-    String action = service.path("action").asText();
+  /** An operation is shown in place of the labels by which it is made. */
+  private static void service(PrintWriter out, JsonNode service, String operation) {
+    String action = operation.isEmpty() ? service.path("action").asText() : operation;
     String after = action.equals("remove") ? "" : joined(service.path("after").valueStream());
     row(
         out,
@@ -105,7 +106,7 @@ final class StackPlanText {
     List<String> details = new ArrayList<>();
     if (action.equals("create") || service.path("differences").isEmpty()) {
       details.add(service.path("told").asText());
-    } else {
+    } else if (operation.isEmpty()) {
       service.path("differences").forEach(each -> details.add(each.path("text").asText()));
     }
     String moves =

@@ -6,18 +6,20 @@ import io.skep.model.Rejection;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.StartAfter;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.state.SwarmView;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the labels for the first start of a service while a leader might ignore them. */
+/** Refuses the labels that hold back the tasks of a service while a leader might ignore them. */
 final class FirstStartRules {
   private FirstStartRules() {}
 
   /** A label that stays is let through, as an earlier release may have accepted it. */
   static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     return tooNew(view, before, spec, DataHosts.LABEL, Feature.DATA_HOSTS)
-        .or(() -> tooNew(view, before, spec, StartAfter.LABEL, Feature.START_AFTER));
+        .or(() -> tooNew(view, before, spec, StartAfter.LABEL, Feature.START_AFTER))
+        .or(() -> tooNew(view, before, spec, StoppedLabel.LABEL, Feature.STOPPED_SERVICES));
   }
 
   private static Optional<Rejection> tooNew(

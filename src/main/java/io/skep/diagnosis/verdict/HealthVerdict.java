@@ -6,6 +6,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param task the task that tells most about it; null if none does
  */
 public record HealthVerdict(State state, String code, String reason, @Nullable TaskId task) {
+  /** The code of a service that a user has stopped, and of a stack in which only such could run. */
+  public static final String STOPPED = "stopped";
+
   /** The states, the worst first. */
   public enum State {
     /** It does not do its work. */
@@ -45,13 +49,29 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     return state == State.FAILING || state == State.DEGRADED;
   }
 
+  public boolean isStopped() {
+    return code.equals(STOPPED);
+  }
+
   /** Returns the verdict of a stack: that of its worst service. There must be one, by name. */
   public static HealthVerdict ofStack(SortedMap<String, HealthVerdict> services) {
     Map.Entry<String, HealthVerdict> worst =
         Collections.min(services.entrySet(), Comparator.comparing(each -> each.getValue().state()));
     HealthVerdict verdict = worst.getValue();
+    List<String> stopped =
+        services.entrySet().stream()
+            .filter(each -> each.getValue().isStopped())
+            .map(Map.Entry::getKey)
+            .toList();
     if (verdict.state() == State.HEALTHY) {
-      return new HealthVerdict(State.HEALTHY, verdict.code(), "no service has a fault");
+      return new HealthVerdict(
+          State.HEALTHY,
+          verdict.code(),
+          "no service has a fault"
+              + (stopped.isEmpty() ? "" : "; stopped: " + String.join(", ", stopped)));
+    }
+    if (verdict.state() == State.IDLE && !stopped.isEmpty()) {
+      return new HealthVerdict(State.IDLE, STOPPED, "it is stopped");
     }
     long more = services.values().stream().filter(HealthVerdict::isTroubled).count() - 1;
     return new HealthVerdict(

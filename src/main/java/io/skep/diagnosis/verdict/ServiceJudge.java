@@ -17,6 +17,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.SpecDrift;
+import io.skep.orchestrator.UnstoppedTasks;
 import io.skep.state.SickNodes;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
@@ -62,14 +63,7 @@ final class ServiceJudge {
 
   ServiceHealth judge() {
     if (service.rests()) {
-      HealthVerdict rests =
-          new HealthVerdict(
-              State.IDLE,
-              "taken-back",
-              "a deployment was rolled back, and the "
-                  + (job ? "job" : "service")
-                  + " has not run since");
-      return new ServiceHealth(rests, 0, 0, 0, time.next());
+      return new ServiceHealth(ofResting(), 0, 0, 0, time.next());
     }
     List<SlotHistory> slots =
         SlotHistory.of(view, id, this::isJudged).stream()
@@ -93,6 +87,23 @@ final class ServiceJudge {
                                 : ofService(slots, judged, running, desired),
                             judged));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
+  }
+
+  private HealthVerdict ofResting() {
+    if (service.isStopped()) {
+      return UnstoppedTasks.of(view, id)
+          .words()
+          .map(words -> new HealthVerdict(State.CHANGING, "stopping", words))
+          .orElseGet(() -> new HealthVerdict(State.IDLE, HealthVerdict.STOPPED, "it is stopped"));
+    }
+    return service.awaitsFirstDueRun()
+        ? new HealthVerdict(State.IDLE, "job-scheduled", "it waits for its next run")
+        : new HealthVerdict(
+            State.IDLE,
+            "taken-back",
+            "a deployment was rolled back, and the "
+                + (job ? "job" : "service")
+                + " has not run since");
   }
 
   Optional<HealthVerdict> faultOfSlot(TaskId current) {

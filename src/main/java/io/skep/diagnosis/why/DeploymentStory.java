@@ -32,6 +32,9 @@ record DeploymentStory(Inquiry inquiry) {
         Stream.of(
                 Stream.ofNullable(deployment.failure())
                     .map(DeploymentEvent.DeploymentFailed::reason),
+                deployment.finished().stream()
+                    .filter(step -> deployment.spec().operation() != null && step.problem() != null)
+                    .map(step -> step.object() + ": " + step.problem()),
                 ImageSteps.open(deployment).stream()
                     .map(step -> step.words() + ": on its way" + nodes(step)),
                 busy.stream().map(each -> each.step().name() + ": " + each.detail()))
@@ -46,9 +49,13 @@ record DeploymentStory(Inquiry inquiry) {
     if (deployment.state() == DeploymentState.SUCCEEDED) {
       return List.of();
     }
+    String show = "skep deployment show " + DisplayNames.brief(id.value());
+    if (deployment.state().hasEnded() && deployment.spec().operation() != null) {
+      return List.of(show);
+    }
     if (deployment.state().hasEnded()) {
       return List.of(
-          "skep deployment show " + DisplayNames.brief(id.value()),
+          show,
           "skep deploy "
               + ShellWords.quoted(deployment.spec().stack())
               + "  # with its files and options, once the cause is fixed");

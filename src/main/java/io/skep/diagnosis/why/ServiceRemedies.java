@@ -42,6 +42,9 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   /** Returns the commands for a verdict of the service or of a slot; none if all is well. */
   List<String> of(HealthVerdict verdict) {
     String name = service().name();
+    if (verdict.isStopped()) {
+      return List.of("skep start " + name);
+    }
     if (!verdict.isTroubled() && verdict.state() != HealthVerdict.State.CHANGING) {
       return List.of();
     }

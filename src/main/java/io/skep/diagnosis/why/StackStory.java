@@ -12,6 +12,7 @@ import io.skep.state.LoggedEvent;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -63,7 +64,9 @@ public final class StackStory {
       return true;
     }
     return verdicts.values().stream()
-            .noneMatch(each -> each.isTroubled() && !each.code().equals("rolled-back"))
+            .noneMatch(
+                each ->
+                    each.isStopped() || (each.isTroubled() && !each.code().equals("rolled-back")))
         && isLatest(other);
   }
 
@@ -87,7 +90,11 @@ public final class StackStory {
   private Optional<Story> tell(String more) {
     HealthVerdict verdict = HealthVerdict.ofStack(verdicts);
     String worst =
-        Collections.min(verdicts.entrySet(), Comparator.comparing(each -> each.getValue().state()))
+        Collections.min(
+                verdicts.entrySet(),
+                Comparator.comparing(
+                        (Map.Entry<String, HealthVerdict> each) -> each.getValue().state())
+                    .thenComparing(each -> !each.getValue().isStopped()))
             .getKey();
     ServiceId id = Objects.requireNonNull(ids.get(worst));
     List<LoggedEvent> chain =
@@ -108,6 +115,10 @@ public final class StackStory {
                 "stack " + name, "", verdict.reason() + more, service.report().because()),
             chain,
             verdict,
-            Stream.concat(others, service.next().stream()).toList()));
+            verdicts.values().stream().anyMatch(HealthVerdict::isStopped)
+                    && !verdict.isTroubled()
+                    && verdict.state() != HealthVerdict.State.CHANGING
+                ? List.of("skep start " + ShellWords.quoted(name))
+                : Stream.concat(others, service.next().stream()).toList()));
   }
 }

@@ -65,7 +65,11 @@ public record DeploymentDecider(String id)
 
   private static DeploymentState outcome(Deployment state) {
     if (!state.goesBack()) {
-      return DeploymentState.SUCCEEDED;
+      // A stop goes on past a node that is down, but has not succeeded then.
+      return state.spec().operation() == Operation.STOP
+              && state.finished().stream().anyMatch(step -> step.problem() != null)
+          ? DeploymentState.FAILED
+          : DeploymentState.SUCCEEDED;
     }
     return state.stopsShort()
             || state.finished().stream().anyMatch(step -> step.back() && step.problem() != null)

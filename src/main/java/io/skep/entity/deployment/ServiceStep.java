@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.stack.Dependency;
 import java.util.List;
 import java.util.Locale;
@@ -98,6 +99,16 @@ public record ServiceStep(
   /** Whether it changes the service. */
   public boolean changes() {
     return action != Action.KEEP;
+  }
+
+  /** Whether it leaves its service stopped. */
+  public boolean stops() {
+    return to != null && StoppedLabel.isOn(to.spec());
+  }
+
+  /** Whether it starts a service that was stopped. */
+  public boolean starts() {
+    return from != null && to != null && StoppedLabel.isOn(from.spec()) && !stops();
   }
 
   /** Returns the specs before and after it, as far as it has them. */

@@ -8,6 +8,7 @@ import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param rolledBackDigests the digests of the last images that were taken back, the oldest first
  * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored for it. They keep
  *     their meaning as long as the service exists, so that a rollback restores it too.
+ * @param startedRevision the revision that last started it after a stop; 0 if none has
  */
 public record AutomationState(
     @Nullable Automatic automatic,
@@ -33,10 +35,11 @@ public record AutomationState(
     @Nullable Long declaredReplicas,
     boolean rebalanced,
     List<String> rolledBackDigests,
-    List<String> olderSchedules) {
+    List<String> olderSchedules,
+    long startedRevision) {
   /** That of a service without automation and rollbacks. */
   public static final AutomationState NONE =
-      new AutomationState(null, null, null, false, List.of(), List.of());
+      new AutomationState(null, null, null, false, List.of(), List.of(), 0);
 
   private static final int MOST_DIGESTS = 16;
 
@@ -56,7 +59,27 @@ public record AutomationState(
     List<String> all =
         Stream.concat(olderSchedules.stream(), Stream.of(schedule.text())).distinct().toList();
     return new AutomationState(
-        automatic, servedUntil, declaredReplicas, rebalanced, rolledBackDigests, all);
+        automatic,
+        servedUntil,
+        declaredReplicas,
+        rebalanced,
+        rolledBackDigests,
+        all,
+        startedRevision);
+  }
+
+  /** Notes the revision if it starts a stopped service. */
+  AutomationState noteStart(ServiceSpec before, ServiceSpec after, long revision) {
+    return StoppedLabel.isOn(before) && !StoppedLabel.isOn(after)
+        ? new AutomationState(
+            automatic,
+            servedUntil,
+            declaredReplicas,
+            rebalanced,
+            rolledBackDigests,
+            olderSchedules,
+            revision)
+        : this;
   }
 
   static AutomationState of(ServiceCreated event, Meta meta) {
@@ -68,7 +91,8 @@ public record AutomationState(
         ifScaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
         false,
         List.of(),
-        List.of());
+        List.of(),
+        0);
   }
 
   AutomationState after(ServiceSpec before, ServiceUpdated event, Meta meta) {
@@ -81,7 +105,8 @@ public record AutomationState(
         !event.changesApplication()
             && (rebalanced || (mark != null && mark.kind() == Automatic.Kind.REBALANCE)),
         rolledBackDigests,
-        olderSchedules);
+        olderSchedules,
+        startedRevision);
   }
 
   AutomationState after(ServiceSpec before, ServiceRolledBack event, Meta meta) {
@@ -99,7 +124,8 @@ public record AutomationState(
             Autoscaling.isAsked(before) ? declaredReplicas : event.spec().replicas().orElse(null)),
         false,
         digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()),
-        olderSchedules);
+        olderSchedules,
+        startedRevision);
   }
 
   AutomationState declaring(@Nullable Replicated declared) {
@@ -111,7 +137,8 @@ public record AutomationState(
             declared.replicas(),
             rebalanced,
             rolledBackDigests,
-            olderSchedules);
+            olderSchedules,
+            startedRevision);
   }
 
   /** Each revision of a job is a run, which also serves the runs that were due by then. */

@@ -4,8 +4,10 @@ import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.StoppedLabel;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,14 +21,21 @@ public enum CanaryStep {
   KEEP,
   /** Canaries of the new spec take the place of those that wait. */
   REPLACE,
-  /** The wait ends: the new spec asks for no canaries, or has the tasks of the stable one. */
+  /**
+   * The wait ends: the new spec asks for no canaries, is stopped, or has the tasks of the stable
+   * one.
+   */
   END;
 
   /** Returns the step of an update to this spec; null if it has nothing to do with canaries. */
   public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
-    boolean needed = CanaryPolicy.of(next).isPresent() && !sameTasks(service.stable().spec(), next);
+    boolean needed =
+        CanaryPolicy.of(next).isPresent()
+            && !StoppedLabel.isOn(next)
+            && !sameTasks(service.stable().spec(), next);
     if (!service.awaitsPromotion()) {
-      return needed && hasTasks(service.spec()) && hasTasks(next) ? START : null;
+      boolean isRelease = needed && !RestartLabel.isOnlyChange(service.spec(), next);
+      return isRelease && hasTasks(service.spec()) && hasTasks(next) ? START : null;
     }
     if (!needed) {
       return END;
@@ -35,7 +44,7 @@ public enum CanaryStep {
   }
 
   private static boolean hasTasks(ServiceSpec spec) {
-    return spec.replicas().orElse(1L) > 0;
+    return spec.replicas().orElse(1L) > 0 && !StoppedLabel.isOn(spec);
   }
 
   private static boolean sameTasks(ServiceSpec one, ServiceSpec other) {

@@ -5,6 +5,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a service.
  *
+ * @param previousSpec never that of a stopped service, so that a rollback stops nothing
  * @param revision counts the changes of its spec, from 1; tasks contain the revision that they were
  *     created for
  * @param updatedAt when its revision or its update status last changed
@@ -163,13 +165,27 @@ public record Service(
   }
 
   /**
-   * Whether it has got its spec back from a deployment, and must not run for that: a job, or a
-   * service of Compose that had ended.
+   * Whether its present revision gets no tasks. That holds while it is stopped, and if it has got
+   * its spec back from a deployment and must not run for that: a job, or a service of Compose that
+   * had ended.
    */
   public boolean rests() {
+    if (isStopped() || awaitsFirstDueRun()) {
+      return true;
+    }
     return spec.runsToCompletion()
         ? isTakenBack()
         : hasMessage(UpdateStatus.HAD_COMPLETED) || hasMessage(UpdateStatus.HAD_FAILED);
+  }
+
+  /** Whether a user has stopped it. */
+  public boolean isStopped() {
+    return StoppedLabel.isOn(spec);
+  }
+
+  /** Whether it is a scheduled job that was just started, which is no reason for a run. */
+  public boolean awaitsFirstDueRun() {
+    return revision == automation.startedRevision() && Schedule.isAsked(spec);
   }
 
   private boolean isTakenBack() {

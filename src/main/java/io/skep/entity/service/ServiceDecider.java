@@ -36,6 +36,7 @@ import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.util.Objects;
@@ -297,7 +298,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     CanaryPhase canaries = CanaryPhase.after(before, event.canaries(), revision, meta.time());
     return new Service(
         event.spec(),
-        changes ? before.spec() : kept,
+        changes ? StoppedLabel.started(before.spec()) : kept,
         revision,
         canaries == null ? event.rest() : canaries.status("waiting for canaries"),
         before.createdAt(),
@@ -305,7 +306,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         false,
         event.registryAuth(),
         changes ? before.registryAuth() : before.previousRegistryAuth(),
-        before.automation().after(before.spec(), event, meta),
+        before
+            .automation()
+            .after(before.spec(), event, meta)
+            .noteStart(before.spec(), event.spec(), revision),
         canaries);
   }
 
@@ -327,7 +331,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   private static Service rolledBack(Service before, ServiceRolledBack event, Meta meta) {
     return new Service(
         event.spec(),
-        event.previousSpec(),
+        event.previousSpec() == null ? null : StoppedLabel.started(event.previousSpec()),
         before.revision() + 1,
         event.status(),
         before.createdAt(),
@@ -335,7 +339,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         false,
         event.registryAuth(),
         event.previousRegistryAuth(),
-        before.automation().after(before.spec(), event, meta));
+        before
+            .automation()
+            .after(before.spec(), event, meta)
+            .noteStart(before.spec(), event.spec(), before.revision() + 1));
   }
 
   private static Service same(

@@ -79,7 +79,7 @@ public sealed interface ServiceEvent {
       implements ServiceEvent {
     /** The ways in which a user's update can leave the application as it is. */
     public enum Minor {
-      /** It scales the service, runs the job or resumes a paused update. */
+      /** It scales, stops or starts the service, runs the job or resumes a paused update. */
       OPERATION,
       /**
        * It only notes other credentials or declared replicas. The revision, the update status and

@@ -8,6 +8,7 @@ import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated.Minor;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,9 @@ final class ServiceUpdates {
         return Optional.empty();
       }
       minor = resumes ? Minor.OPERATION : Minor.NOTE;
-    } else if (AutomatedSpecs.isScaled(now, next) || AutomatedSpecs.isForced(now, next)) {
+    } else if (AutomatedSpecs.isScaled(now, next)
+        || AutomatedSpecs.isForced(now, next)
+        || StoppedLabel.isOnlyChange(now, next)) {
       minor = Minor.OPERATION;
     }
     CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);

@@ -12,6 +12,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
@@ -80,7 +81,8 @@ public final class EndedServices {
     boolean isSame =
         Objects.equals(spec.taskTemplate(), to.spec().taskTemplate())
             && Objects.equals(spec.mode(), to.spec().mode())
-            && Objects.equals(spec.endpointSpec(), to.spec().endpointSpec());
+            && Objects.equals(spec.endpointSpec(), to.spec().endpointSpec())
+            && !StoppedLabel.isOn(to.spec());
     return (to.ending() == null && isSame) ? noted(present) : to.ending();
   }
 

@@ -23,6 +23,7 @@ public final class ImageSteps {
     Map<PinnedImage, List<NodeId>> nodes = new TreeMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
+          .filter(_ -> !step.stops())
           .flatMap(to -> PinnedImage.in(to.spec().taskTemplate()))
           .ifPresent(
               image ->

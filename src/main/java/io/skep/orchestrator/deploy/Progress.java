@@ -67,12 +67,16 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
           ? new Progress(step, Stage.ROLLED_BACK, "")
           : new Progress(step, Stage.FAILED, problem);
     }
-    if (step.changes() && deployment.finished(step.name(), false).isPresent()) {
+    StepFinished done = deployment.finished(step.name(), false).orElse(null);
+    if (done != null && done.problem() != null) {
+      return new Progress(step, Stage.FAILED, done.problem());
+    }
+    if (step.changes() && done != null) {
       ServiceStep.Version to = step.to();
       return new Progress(
           step,
           Stage.DONE,
-          to != null && Schedule.isAsked(to.spec())
+          to != null && !step.stops() && Schedule.isAsked(to.spec())
               ? "scheduled; 'skep why " + step.name() + "' shows how its runs end"
               : "");
     }

@@ -49,7 +49,7 @@ record RemovalOrder(Rollout rollout) {
         && server.specs().anyMatch(ComposeService::isOfComposeFile);
   }
 
-  private static Duration grace(Task task) {
+  static Duration grace(Task task) {
     return Optional.ofNullable(task.spec().containerSpec())
         .map(ContainerSpec::stopGracePeriod)
         .map(Duration::ofNanos)

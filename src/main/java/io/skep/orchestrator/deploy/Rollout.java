@@ -27,6 +27,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.stack.Dependency;
+import io.skep.orchestrator.UnstoppedTasks;
 import io.skep.state.Deployments;
 import io.skep.state.Deployments.Applied;
 import io.skep.state.RollbackLogin;
@@ -227,6 +228,9 @@ public record Rollout(
       return Optional.of(
           step.action() == Action.REMOVE ? plainly(Readiness.State.READY, "removed") : removed());
     }
+    if (step.stops()) {
+      return Optional.of(ofStop(step, service));
+    }
     if (!Schedule.isAsked(service.spec()) || isAwaited(step)) {
       return Optional.of(watch(step).readiness());
     }
@@ -236,9 +240,32 @@ public record Rollout(
             : plainly(Readiness.State.READY, "scheduled"));
   }
 
+  /** A stop waits for each task's grace period and the timeout, but not for a node that is down. */
+  private Readiness ofStop(ServiceStep step, Service service) {
+    if (!service.isStopped()) {
+      return plainly(Readiness.State.FAILED, "another request has started it meanwhile");
+    }
+    UnstoppedTasks tasks = UnstoppedTasks.of(view, step.id());
+    Instant since = applied(step).map(Applied::time).orElse(deployment.updatedAt());
+    return tasks
+        .reachable()
+        .map(
+            task ->
+                since
+                    .plus(RemovalOrder.grace(task))
+                    .plusSeconds(deployment.spec().timeoutSeconds()))
+        .filter(now::isBefore)
+        .max(Instant::compareTo)
+        .map(
+            end ->
+                new Readiness(
+                    Readiness.State.STARTING, tasks.words().orElseThrow(), lastTurn(), end))
+        .orElseGet(() -> plainly(Readiness.State.READY, "stopped"));
+  }
+
   /** Returns what has gone wrong with a changed service since it was ready. */
   Optional<Readiness> relapse(ServiceStep step) {
-    if (step.to() == null || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
+    if (step.to() == null || step.stops() || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
       return Optional.empty();
     }
     return service(step).isEmpty() ? Optional.of(removed()) : watch(step).relapse();
@@ -321,7 +348,7 @@ public record Rollout(
   }
 
   /**
-   * Whether a service that is not ready is far enough. One that ran before must finish its update.
+   * Whether a service that is not ready is far enough. One that was running must finish its update.
    */
   private boolean meets(ServiceStep step, Dependency.Condition condition) {
     boolean startSuffices = condition == Dependency.Condition.STARTED;
@@ -329,7 +356,13 @@ public record Rollout(
       case REMOVE -> true;
       case KEEP -> startSuffices || !isAwaited(step);
       case CREATE -> startSuffices && service(step).isPresent() && watch(step).hasStarted();
-      case UPDATE, REVERT -> false;
+      case UPDATE ->
+          startSuffices
+              && step.starts()
+              && isApplied(step)
+              && service(step).isPresent()
+              && watch(step).hasStarted();
+      case REVERT -> false;
     };
   }
 

@@ -13,6 +13,7 @@ import io.skep.entity.deployment.ServiceStep.Action;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.UnstoppedTasks;
 import io.skep.orchestrator.deploy.Readiness.State;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -180,10 +181,16 @@ final class RolloutPlan {
     Readiness readiness = each.readiness();
     if (readiness.state() == State.READY) {
       note(
-          new FinishStep(new StepFinished(each.step().name(), back, lostData(each.step()))),
+          new FinishStep(new StepFinished(each.step().name(), back, problem(each.step()))),
           readiness.cause());
     }
     Optional.ofNullable(readiness.wakeAt()).ifPresent(wakes::add);
+  }
+
+  private @Nullable String problem(ServiceStep step) {
+    return step.stops()
+        ? UnstoppedTasks.of(rollout.view(), step.id()).words().orElse(null)
+        : lostData(step);
   }
 
   /** A service that has come back without its data is not as it was. */

@@ -67,9 +67,11 @@ final class ServiceWatch {
     this.slots = SlotHistory.of(view, id, _ -> true);
   }
 
-  /** Whether one of its containers has started. */
+  /** Whether one of its containers has started since the change. */
   boolean hasStarted() {
-    return tasks().anyMatch(task -> hasProcess(task) || task.runningAt() != null);
+    return tasks()
+        .filter(this::isRecent)
+        .anyMatch(task -> hasProcess(task) || task.runningAt() != null);
   }
 
   /** A task is starting before its engine has begun, and what depends on it may not try twice. */

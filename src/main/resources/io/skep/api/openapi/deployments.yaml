@@ -25,6 +25,78 @@ paths:
             application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
         "409": { $ref: "#/components/responses/Conflict" }
         "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/stacks/{id}/stop:
+    post:
+      operationId: stopStack
+      tags: [Services and tasks]
+      summary: Stops a stack or some of its services, clients first
+      parameters:
+        - { $ref: "#/components/parameters/StackOrService" }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
+        - { $ref: "#/components/parameters/IdempotencyKey" }
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/StackOperationRequest" } }
+      responses:
+        "200":
+          description: the plan of a dry run, or that nothing has to change
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "202":
+          description: the deployment has started
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/stacks/{id}/start:
+    post:
+      operationId: startStack
+      tags: [Services and tasks]
+      summary: Starts a stopped stack or some of its services, in order
+      parameters:
+        - { $ref: "#/components/parameters/StackOrService" }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
+        - { $ref: "#/components/parameters/IdempotencyKey" }
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/StackOperationRequest" } }
+      responses:
+        "200":
+          description: the plan of a dry run, or that nothing has to change
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "202":
+          description: the deployment has started
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/stacks/{id}/restart:
+    post:
+      operationId: restartStack
+      tags: [Services and tasks]
+      summary: Restarts a stack or some of its services, in order
+      parameters:
+        - { $ref: "#/components/parameters/StackOrService" }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
+        - { $ref: "#/components/parameters/IdempotencyKey" }
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/StackOperationRequest" } }
+      responses:
+        "200":
+          description: the plan of a dry run, or that nothing has to change
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "202":
+          description: the deployment has started
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "429": { $ref: "#/components/responses/Busy" }
   /skep/v1/deployments:
     get:
       operationId: listDeployments
@@ -132,6 +204,12 @@ components:
       required: true
       schema: { type: string }
       description: the ID of a deployment, or a stack for its newest
+    StackOrService:
+      name: id
+      in: path
+      required: true
+      schema: { type: string }
+      description: the name of a stack, or of a service that has none
   schemas:
     DeployRequest:
       type: object
@@ -179,6 +257,17 @@ components:
         allowPending: { type: boolean, description: go on without tasks that find no node }
         rollback: { type: boolean, description: "roll it back if it fails (default: true)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
+    StackOperationRequest:
+      type: object
+      properties:
+        services:
+          type: array
+          items: { type: string }
+          description: "the full names of some of its services (default: the whole stack)"
+        message: { type: string, description: what it is for }
+        timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
+        allowPending: { type: boolean, description: go on without tasks that find no node }
+        plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     CancelRequest:
       type: object
       properties:
@@ -196,6 +285,7 @@ components:
         dryRun: { type: boolean }
         stack: { type: string }
         undoes: { type: string }
+        operation: { type: string, enum: [stop, start, restart] }
         plan: { type: string, description: identifies these changes }
         changes: { type: boolean, description: whether there is anything to do }
         objects: { type: array, items: { $ref: "#/components/schemas/StackObjectPlan" } }
@@ -260,6 +350,7 @@ components:
         by: { type: string }
         approver: { type: string }
         undoes: { type: string }
+        operation: { type: string, enum: [stop, start, restart] }
         startedAt: { type: string, format: date-time }
         endedAt: { type: string, format: date-time }
         reason: { type: string, description: why it has failed }

@@ -89,6 +89,24 @@ final class DeploymentRightsTest {
   }
 
   @Test
+  void onlyItsTeamStopsAStackAndAProtectedOneNeedsAnApproval() {
+    succeeded(deploy("alice", "vault", body("eA==", "'io.skep.approval':'required',", "")));
+    for (String verb : List.of("restart", "stop", "start")) {
+      String path = "/skep/v1/stacks/vault/" + verb;
+      for (String who : List.of("bob", "vera")) {
+        assertThat(swarm.send(who, "POST", path, "{}").status()).as(who + path).isEqualTo(403);
+        assertThat(swarm.send(who, "POST", path + "?dryRun=true", "{}").status()).isEqualTo(403);
+      }
+      String asked = approval(swarm.send("alice", "POST", path, "{}"));
+      assertThat(swarm.access("approvals")).contains("vault, to " + verb);
+      approve(asked);
+      assertThat(approval(swarm.send("alice", "POST", path, "{'services':['vault_one']}")))
+          .isNotEqualTo(asked);
+      succeeded(swarm.send("alice", "POST", path, "{}"));
+    }
+  }
+
+  @Test
   void aTeamCanNeitherStopAProjectNorClaimItsVolumes() {
     Answer takeOver =
         deploy(

@@ -188,6 +188,11 @@ final class AnswersTest {
     api.post(deploy + "?dryRun=true", good);
     api.post(deploy, good);
     toEnd.run();
+    for (String verb : List.of("restart", "stop", "start")) {
+      api.post(SKEP + "/stacks/blog/" + verb + "?dryRun=true", "{'services':['blog_web']}");
+      api.post(SKEP + "/stacks/blog/" + verb, "{}");
+      toEnd.run();
+    }
     api.post(last + "/undo?dryRun=true", "{}");
     api.post(last + "/undo", "{'message':'too early'}");
     toEnd.run();

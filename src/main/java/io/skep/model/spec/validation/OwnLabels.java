@@ -17,6 +17,7 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.StartAfter;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.container.ContainerSpec;
@@ -70,6 +71,7 @@ public final class OwnLabels {
                   DataPolicy.SHARE_LABEL,
                   RestartLabel.LABEL,
                   StartAfter.LABEL,
+                  StoppedLabel.LABEL,
                   UpdateDeadline.LABEL,
                   CanaryPolicy.LABEL,
                   CanaryPolicy.PROMOTE_AFTER,
@@ -186,6 +188,7 @@ public final class OwnLabels {
     String trouble =
         switch (key) {
           case APPROVAL -> value.equals("required") ? "" : "protects nothing (expected: required)";
+          case StoppedLabel.LABEL -> value.equals("true") ? "" : "has no effect (expected: true)";
           case MASQUERADE -> value.matches("true|false") ? "" : "has no effect (expected: true)";
           case CPU -> value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
           case MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";

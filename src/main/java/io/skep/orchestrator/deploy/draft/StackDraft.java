@@ -26,6 +26,7 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -305,7 +306,12 @@ public final class StackDraft {
     boolean isSame = task.equals(present.spec().taskTemplate());
     boolean isForced = isSame && (isDue || isStuck(id, present) || isDown(id, present));
     if (isSame && !isForced) {
-      return spec;
+      // The mark of a restart alone is no reason for a deployment.
+      return present
+          .spec()
+          .label(RestartLabel.LABEL)
+          .map(mark -> spec.withLabel(RestartLabel.LABEL, mark))
+          .orElse(spec);
     }
     return spec.withTaskTemplate(
         task.withForceUpdate(

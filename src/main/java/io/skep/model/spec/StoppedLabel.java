@@ -1,0 +1,33 @@
+package io.skep.model.spec;
+
+/**
+ * The service label that {@code skep stop} sets. A service with it keeps its replicas and slots,
+ * but runs no task.
+ */
+public final class StoppedLabel {
+  public static final String LABEL = "io.skep.stopped";
+
+  private static final String VALUE = "true";
+
+  private StoppedLabel() {}
+
+  /** Whether a service with this spec is stopped. */
+  public static boolean isOn(ServiceSpec spec) {
+    return spec.label(LABEL).filter(VALUE::equals).isPresent();
+  }
+
+  /** Returns the spec of the stopped service. */
+  public static ServiceSpec stopped(ServiceSpec spec) {
+    return spec.withLabel(LABEL, VALUE);
+  }
+
+  /** Returns the spec of the service when it is not stopped. */
+  public static ServiceSpec started(ServiceSpec spec) {
+    return isOn(spec) ? spec.withoutLabel(LABEL) : spec;
+  }
+
+  /** Whether an update stops or starts the service, and changes nothing else. */
+  public static boolean isOnlyChange(ServiceSpec now, ServiceSpec next) {
+    return isOn(now) != isOn(next) && started(now).equals(started(next));
+  }
+}

@@ -1,0 +1,253 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.Operation;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.RestartLabel;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.model.stack.Dependency;
+import io.skep.orchestrator.JobRuns;
+import io.skep.orchestrator.UnstoppedTasks;
+import io.skep.state.SlotHistory;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Finds the changes that stop, start or restart the services of a stack. For one use. */
+public final class OperationDraft {
+  private final SwarmView view;
+  private final Predicate<ServiceId> isRunUnderWay;
+  private final Operation operation;
+  private final Map<String, ServiceId> members;
+  private final Set<String> named;
+  private final StackOrder order;
+  private final Set<String> chosen = new TreeSet<>();
+  private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+
+  private OperationDraft(
+      SwarmView view,
+      DeploymentSpec spec,
+      Collection<String> named,
+      StackOrder order,
+      Predicate<ServiceId> isRunUnderWay) {
+    this.isRunUnderWay = isRunUnderWay;
+    this.view = view;
+    this.operation = requireNonNull(spec.operation());
+    this.members = members(view, spec.stack());
+    this.named = Set.copyOf(named);
+    this.order = order;
+  }
+
+  /** Returns the services of a stack by name. A service without a stack counts as its own. */
+  public static Map<String, ServiceId> members(SwarmView view, String stack) {
+    Map<String, ServiceId> members = new TreeMap<>();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              Service service = entry.value();
+              if (service
+                  .spec()
+                  .label(ServiceSpec.STACK_LABEL)
+                  .orElse(service.name())
+                  .equals(stack)) {
+                members.put(service.name(), id);
+              }
+            });
+    return members;
+  }
+
+  /**
+   * Drafts the operation of a deployment.
+   *
+   * @param named some of the {@link #members}; none for the whole stack
+   */
+  public static Draft of(
+      SwarmView view,
+      DeploymentSpec spec,
+      Collection<String> named,
+      FormerObjects past,
+      Instant now,
+      Limits limits) {
+    Optional<StackOrder> order = StackOrder.of(view, spec.stack(), past);
+    OperationDraft draft =
+        new OperationDraft(
+            view,
+            spec,
+            named,
+            order.orElse(StackOrder.NONE),
+            id -> JobRuns.isUnderWay(view, id, now, limits));
+    draft.choose();
+    draft.chosen.forEach(draft::visit);
+    List<ServiceStep> services = List.copyOf(draft.steps.values());
+    if (order.isEmpty() && services.stream().filter(ServiceStep::changes).count() > 1) {
+      draft.warnings.add(
+          "the history has no 'skep deploy' of this stack, so its services %s all at once"
+              .formatted(draft.operation.word()));
+    }
+    return new Draft(
+        spec,
+        new StackChanges(List.of(), List.of(), services, List.of()),
+        view,
+        List.of(),
+        draft.warnings,
+        draft.problems);
+  }
+
+  /**
+   * As under Compose, a service that starts brings along the stopped services that it depends on,
+   * and one that restarts those that depend on it with {@code restart: true}.
+   */
+  private void choose() {
+    chosen.addAll(named.isEmpty() ? wholeStack() : named);
+    for (boolean hasGrown = operation != Operation.STOP; hasGrown; ) {
+      hasGrown =
+          chosen.addAll(
+              members.keySet().stream()
+                  .filter(name -> !chosen.contains(name))
+                  .filter(name -> service(name).isStopped() ? isNeeded(name) : restartsToo(name))
+                  .toList());
+    }
+  }
+
+  /** A service outside of a stack is no part of one that has its name. */
+  private Collection<String> wholeStack() {
+    List<String> labelled =
+        members.keySet().stream()
+            .filter(name -> service(name).spec().label(ServiceSpec.STACK_LABEL).isPresent())
+            .toList();
+    return labelled.isEmpty() ? members.keySet() : labelled;
+  }
+
+  private boolean isNeeded(String stopped) {
+    return chosen.stream().anyMatch(name -> !order.among(stopped::equals, name).isEmpty());
+  }
+
+  private boolean restartsToo(String name) {
+    return operation == Operation.RESTART
+        && order.direct(name).stream()
+            .anyMatch(each -> each.restart() && chosen.contains(each.service()));
+  }
+
+  /** Adds the step of a service after those that it waits for. */
+  private void visit(String name) {
+    if (steps.containsKey(name)) {
+      return;
+    }
+    List<Dependency> awaited =
+        operation == Operation.STOP ? clients(name) : order.among(chosen::contains, name);
+    awaited.forEach(each -> visit(each.service()));
+    ServiceId id = requireNonNull(members.get(name));
+    steps.put(
+        name,
+        next(name, id)
+            .map(spec -> update(id, spec, awaited))
+            .orElseGet(() -> new ServiceStep(id, name, Action.KEEP, null, null, awaited, null)));
+  }
+
+  /** A service stops after its clients, which may still write to it while they stop. */
+  private List<Dependency> clients(String server) {
+    return chosen.stream()
+        .filter(
+            client ->
+                order.among(chosen::contains, client).stream()
+                    .anyMatch(each -> each.service().equals(server)))
+        .map(client -> new Dependency(client, Dependency.Condition.STARTED, false))
+        .toList();
+  }
+
+  /** Returns the spec that a service gets; empty if the operation leaves it alone. */
+  private Optional<ServiceSpec> next(String name, ServiceId id) {
+    Service service = service(name);
+    ServiceSpec spec = service.spec();
+    if (service.isStopped()) {
+      // A repeated stop waits again for the tasks that have not stopped.
+      return operation == Operation.STOP
+          ? UnstoppedTasks.of(view, id).words().map(_ -> spec)
+          : Optional.of(StoppedLabel.started(spec));
+    }
+    if (operation == Operation.STOP) {
+      return isFinished(id, service) ? Optional.empty() : Optional.of(StoppedLabel.stopped(spec));
+    }
+    // Only a user who names a job, a seed or a migration wants it to run again.
+    boolean mayRun = named.contains(name) || !(spec.runsToCompletion() || isFinished(id, service));
+    boolean isDue =
+        operation == Operation.RESTART
+            || (!Schedule.isAsked(spec) && hasEnded(id))
+            || lastTasks(id).stream().anyMatch(task -> task.status().wasStoppedByUser());
+    return mayRun && isDue ? Optional.of(RestartLabel.restarted(spec)) : Optional.empty();
+  }
+
+  /** Whether it has done what it was meant to do once. A job that has failed is over too. */
+  private boolean isFinished(ServiceId id, Service service) {
+    if (service.spec().runsToCompletion()) {
+      return !Schedule.isAsked(service.spec()) && hasEnded(id);
+    }
+    return service.rests()
+        ? service.hasMessage(UpdateStatus.HAD_COMPLETED)
+        : hasEnded(id)
+            && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
+  }
+
+  /** Whether it has had tasks, and none of them runs or is going to be replaced. */
+  private boolean hasEnded(ServiceId id) {
+    Service service = view.service(id).orElseThrow().value();
+    if (service.spec().runsToCompletion()) {
+      return !isRunUnderWay.test(id);
+    }
+    List<Task> tasks = lastTasks(id);
+    return service.rests() || (!tasks.isEmpty() && tasks.stream().noneMatch(Task::isWanted));
+  }
+
+  private List<Task> lastTasks(ServiceId id) {
+    return SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
+  }
+
+  private ServiceStep update(ServiceId id, ServiceSpec spec, List<Dependency> awaited) {
+    Service service = view.service(id).orElseThrow().value();
+    if (service.awaitsPromotion()) {
+      problems.add(
+          service.name()
+              + ": canaries of an update wait; promote them or roll the service back first");
+    } else if (!service.hasSettled()) {
+      warnings.add(
+          service.name() + " has an unfinished update, whose spec all its new tasks will get");
+    }
+    return new ServiceStep(
+        id,
+        service.name(),
+        Action.UPDATE,
+        StackDraft.version(view, id),
+        new Version(AutomatedSpecs.asDeclared(service, spec), service.registryAuth(), 0),
+        awaited,
+        null);
+  }
+
+  private Service service(String name) {
+    return view.service(requireNonNull(members.get(name))).orElseThrow().value();
+  }
+}
