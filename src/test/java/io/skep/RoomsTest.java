@@ -271,7 +271,12 @@ final class RoomsTest {
   @Test
   void filesAreReplacedInOnePlace() {
     Pattern own = Pattern.compile(".*\\.(ATOMIC_MOVE|File\\.renameTo\\(.*|createTempFile\\(.*)");
-    assertThat(using(own, type -> true)).containsOnly("files.AtomicFile", "files.Directories");
+    assertThat(using(own, type -> true))
+        .containsOnly(
+            "files.AtomicFile",
+            "files.Directories",
+            // Its temporary files replace nothing.
+            "cli.logs.SortedLines");
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.skep.cli.deploy.DeploymentCommands;
 import io.skep.cli.deploy.OperationCommand;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
+import io.skep.cli.logs.LogsCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.migration.MigrateCommands;
 import io.skep.cli.move.DataCommands;
@@ -68,6 +69,10 @@ final class CommandList {
                   "why",
                   WhyCommand.class,
                   "Explain what is wrong with a service, stack, task or node"),
+              new Entry(
+                  "logs",
+                  LogsCommand.class,
+                  "Show the output of a stack's or service's containers"),
               new Entry("log", LogCommand.class, "Show who changed what, and when"),
               new Entry("undo", UndoCommand.class, "Undo a deployment or another change"),
               new Entry(
@@ -209,7 +214,7 @@ final class CommandList {
           case "revert" -> "skep undo";
           case "cancel" -> "skep deployment cancel";
           case "dashboard" -> "skep ui";
-          case "logs", "ls", "scale", "update" -> String.join(" ", "docker", "service", word);
+          case "ls", "scale", "update" -> String.join(" ", "docker", "service", word);
           case "init", "join", "leave" -> String.join(" ", "docker", "swarm", word);
           case "service",
               "stack",

@@ -60,7 +60,7 @@ final class ChosenCommandTest {
   @ParameterizedTest
   @CsvSource({
     "status, skep health",
-    "logs web, docker service logs",
+    "scale web, docker service scale",
     "node ls, docker node",
     "restor, restore"
   })

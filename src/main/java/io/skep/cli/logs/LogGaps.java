@@ -1,0 +1,60 @@
+package io.skep.cli.logs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.ServiceNames.Match;
+import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Says which logs cannot be read while they are followed. The stream of a service is silent about a
+ * node that is away, and goes on when it is back. For one thread.
+ */
+final class LogGaps {
+  private final ApiClient client;
+  private final List<Match> services;
+  private final PrintWriter err;
+  private Set<String> said = Set.of();
+
+  LogGaps(ApiClient client, List<Match> services, PrintWriter err) {
+    this.client = client;
+    this.services = services;
+    this.err = err;
+  }
+
+  /** Returns the warning for a service with a reason from the daemon. */
+  static String warning(String service, String reason) {
+    return "warning: the log of %s is not complete: %s"
+        .formatted(service, reason.replaceFirst("^rpc error: .*? for the following reasons: ", ""));
+  }
+
+  /** Prints the gaps that are new since the last call. */
+  void report() {
+    Set<String> found = new HashSet<>();
+    for (Match service : services) {
+      for (JsonNode gap : missing(service)) {
+        String warning = warning(service.name(), gap.path("reason").asText());
+        if (found.add(warning) && !said.contains(warning)) {
+          err.println(warning);
+        }
+      }
+    }
+    said = found;
+  }
+
+  /** If the service or the daemon is gone, its stream ends and says so. */
+  private List<JsonNode> missing(Match service) {
+    try {
+      return client
+          .get("/skep/v1/services/" + service.id() + "/lines?limit=1")
+          .path("missing")
+          .valueStream()
+          .toList();
+    } catch (CommandFailed _) {
+      return List.of();
+    }
+  }
+}

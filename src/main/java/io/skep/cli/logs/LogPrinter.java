@@ -1,0 +1,51 @@
+package io.skep.cli.logs;
+
+import io.skep.model.json.PlainJson;
+import java.io.PrintWriter;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Prints each line after the name of its slot, so that none can pass for another container's. */
+final class LogPrinter {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);
+
+  /** The terminal's writer would show these as escapes, which makes colored logs hard to read. */
+  private static final Pattern COLORS = Pattern.compile("\\e\\[[0-9;]*m");
+
+  private final PrintWriter out;
+  private final boolean json;
+  private final boolean timestamps;
+  private int width;
+
+  LogPrinter(PrintWriter out, boolean json, boolean timestamps, List<String> services) {
+    this.out = out;
+    this.json = json;
+    this.timestamps = timestamps;
+    this.width = services.stream().mapToInt(name -> (name + ".1").length()).max().orElse(0);
+  }
+
+  void print(LogLine line) {
+    if (json) {
+      out.print(
+          PlainJson.MAPPER
+                  .createObjectNode()
+                  .put("time", TIME.format(line.time()))
+                  .put("name", line.slot())
+                  .put("stream", line.isStderr() ? "stderr" : "stdout")
+                  .put("text", line.text())
+              + "\n");
+      return;
+    }
+    width = Math.max(width, line.slot().length());
+    String prefix =
+        line.slot()
+            + " ".repeat(width - line.slot().length())
+            + " | "
+            + (timestamps ? TIME.format(line.time()) + " " : "");
+    String text = COLORS.matcher(line.text()).replaceAll("");
+    out.print(prefix + text.replace("\n", "\n" + prefix) + "\n");
+  }
+}

@@ -1,0 +1,47 @@
+package io.skep.cli.logs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the names of the slots of one service's tasks. For one thread. */
+final class SlotNames {
+  private static final int MAX_TASKS = 10_000;
+
+  private final ApiClient client;
+  private final String service;
+  private final Map<String, String> names = new HashMap<>();
+
+  SlotNames(ApiClient client, String service) {
+    this.client = client;
+    this.service = service;
+  }
+
+  /** Returns {@code shop_web.1}; a global service has the hostname in place of the number. */
+  String of(String task) {
+    if (names.size() > MAX_TASKS) {
+      names.clear();
+    }
+    return names.computeIfAbsent(
+        task, _ -> service + "." + find("/tasks/" + task).map(this::slot).orElse(task));
+  }
+
+  private String slot(JsonNode task) {
+    String node = task.path("NodeID").asText();
+    return task.path("Slot").asLong() > 0
+        ? task.path("Slot").asText()
+        : find("/nodes/" + node).map(it -> it.at("/Description/Hostname").asText()).orElse(node);
+  }
+
+  /** The object may be gone, or the client may lack the right to read it. */
+  private Optional<JsonNode> find(String path) {
+    try {
+      return Optional.of(client.get(path));
+    } catch (CommandFailed _) {
+      return Optional.empty();
+    }
+  }
+}
