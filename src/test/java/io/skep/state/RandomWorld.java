@@ -54,7 +54,8 @@ public final class RandomWorld {
     }
   }
 
-  private static ClusterCommand initialize() {
+  /** Returns the command that creates a swarm of the newest format. */
+  public static ClusterCommand initialize() {
     Sealed sealed = new Sealed("x");
     return new ClusterCommand.InitializeSwarm(
         new ClusterEvent.SwarmInitialized(

@@ -70,7 +70,7 @@ public final class TaskLabels {
   public static final String KEPT_IMAGE = "io.skep.kept-image";
 
   /** The name that Compose would give the container. */
-  public static final String COMPOSE_NAME = "io.skep.compose.name";
+  public static final String COMPOSE_NAME = ComposeService.NAME_LABEL;
 
   /** Marks a container that the name of its service leads to directly, without a virtual IP. */
   public static final String OWN_ADDRESS = "io.skep.own-address";

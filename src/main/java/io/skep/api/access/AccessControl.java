@@ -3,6 +3,8 @@ package io.skep.api.access;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.api.access.RouteRule.Scope;
+import io.skep.api.exec.ContainerNames;
+import io.skep.api.exec.ContainerReferences;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.gate.ActiveSwarm;
@@ -35,6 +37,8 @@ public final class AccessControl implements RequestFilter {
   private final Gate gate;
   private final Identities identities;
   private final TaskProxy tasks;
+  private final ContainerNames names;
+  private final ContainerReferences references;
   private final VolumeScope volumes;
   private final AccessLog log;
   private final ApprovalFilter approvals;
@@ -46,6 +50,8 @@ public final class AccessControl implements RequestFilter {
     this.gate = new Gate(lifecycle);
     this.identities = identities;
     this.tasks = tasks;
+    this.names = new ContainerNames(tasks.engines());
+    this.references = new ContainerReferences(names);
     this.volumes = new VolumeScope(engine, lifecycle);
     this.log = new AccessLog(gate);
     this.approvals = new ApprovalFilter(new ApprovalLog(gate, log));
@@ -83,10 +89,12 @@ public final class AccessControl implements RequestFilter {
     }
     if (!trusted && request.principal().isTask() && gate.isWorker() && rule.worksOnWorkers()) {
       rights(request, rule).authorizeOnWorker();
+      references.resolve(request);
       return;
     }
     ActiveSwarm swarm = trusted ? lifecycle.manager().orElse(null) : gate.manager();
     if (swarm == null) {
+      references.resolve(request);
       return;
     }
     TaskContainer container = container(request, rule, swarm).orElse(null);
@@ -108,6 +116,10 @@ public final class AccessControl implements RequestFilter {
     }
     if (rule.scope() == Scope.APPROVAL) {
       ApprovalFilter.putInLine(request, rule);
+    }
+    if (rule.scope() != Scope.CONTAINER) {
+      // These routes need their rights for all containers, so the name can be resolved afterwards.
+      references.resolve(request);
     }
     if (container != null || !trusted) {
       log.entering(
@@ -153,7 +165,7 @@ public final class AccessControl implements RequestFilter {
   private Optional<TaskContainer> container(
       IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
     return switch (rule.scope()) {
-      case CONTAINER -> tasks.container(swarm.view().current(), rule.asked(request.target()));
+      case CONTAINER -> names.task(swarm.view().current(), rule.asked(request.target()));
       case EXEC -> tasks.exec(request.principal(), rule.asked(request.target()));
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS, ALL, OBJECT, DEPLOYMENT, APPROVAL ->
           Optional.empty();

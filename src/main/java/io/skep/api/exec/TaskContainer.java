@@ -5,17 +5,23 @@ import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.oneoff.OneOffs;
+import io.skep.state.ComposeStacks;
+import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +37,12 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
 
   /** What comes between the service and the slot in the name of a one-off task. */
   private static final String ONE_OFF = "run.";
+
+  /** In a slot the one that runs counts, else the newest that has run, else the newest. */
+  private static final Comparator<TaskContainer> IN_SLOT =
+      Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
+          .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
+          .thenComparing(each -> each.task.createdAt());
 
   /** Returns the container; empty if the task has none yet. */
   public static Optional<TaskContainer> of(SwarmView view, TaskId id) {
@@ -53,42 +65,92 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
         .filter(id -> !id.isEmpty());
   }
 
+  /** Returns the container that each slot of a service has now. */
+  public static List<TaskContainer> current(SwarmView view, ServiceId service) {
+    ComposeStacks stacks = new ComposeStacks(view);
+    return ofAll(view, view.tasksOf(service).stream())
+        .filter(each -> each.task.desired() != TaskState.REMOVE)
+        .collect(
+            Collectors.toMap(
+                each -> stacks.isGlobal(each.task) ? each.node.value() : each.task.slotName(),
+                each -> each,
+                BinaryOperator.maxBy(IN_SLOT),
+                TreeMap::new))
+        .values()
+        .stream()
+        .map(each -> each.ofOwner(view))
+        .toList();
+  }
+
   /**
-   * Finds a container by the start of its id, its name, or its slot: {@code web.1} or {@code
-   * web.HOSTNAME}. In a slot the one that runs counts, else the newest that has run, else the
-   * newest.
+   * Finds a container by the start of its id.
    *
    * @throws ApiException 400 if several ids match
    */
-  static Optional<TaskContainer> find(SwarmView view, String asked, Predicate<NodeId> isLocal) {
-    if (ID.matcher(asked).matches()) {
-      List<TaskContainer> found =
-          view.tasks().entrySet().stream()
-              .filter(
-                  each ->
-                      idOf(each.getValue().value()).filter(id -> id.startsWith(asked)).isPresent())
-              .flatMap(each -> of(view, each.getKey()).stream())
-              .filter(each -> asked.length() >= LEAST_DIGITS || isLocal.test(each.node))
-              .toList();
-      if (found.size() > 1 && asked.length() >= LEAST_DIGITS) {
-        throw new ApiException(400, "multiple IDs found with provided prefix: " + asked);
-      }
-      return found.stream().findFirst();
+  public static Optional<TaskContainer> withId(
+      SwarmView view, String asked, Predicate<NodeId> isLocal) {
+    if (!ID.matcher(asked).matches()) {
+      return Optional.empty();
     }
+    List<TaskContainer> found =
+        view.tasks().entrySet().stream()
+            .filter(
+                each ->
+                    idOf(each.getValue().value()).filter(id -> id.startsWith(asked)).isPresent())
+            .flatMap(each -> of(view, each.getKey()).stream())
+            .filter(each -> asked.length() >= LEAST_DIGITS || isLocal.test(each.node))
+            .map(each -> each.ofOwner(view))
+            .distinct()
+            .toList();
+    if (found.size() > 1 && asked.length() >= LEAST_DIGITS) {
+      throw new ApiException(400, "multiple IDs found with provided prefix: " + asked);
+    }
+    return found.stream().findFirst();
+  }
+
+  /**
+   * Finds a container by its name, by its slot ({@code web.1} or {@code web.HOSTNAME}), or by the
+   * name that Compose would give it. That name is the same for all tasks of a global service, and
+   * means the one on this node if there is one.
+   */
+  static Optional<TaskContainer> named(SwarmView view, String asked, Predicate<NodeId> isLocal) {
+    return inSlot(view, asked)
+        .or(
+            () ->
+                ofAll(view, new ComposeStacks(view).tasksNamed(asked).stream())
+                    .max(
+                        Comparator.comparing(
+                                (TaskContainer each) ->
+                                    each.task.slot() == 0
+                                        && each.task.isRunning()
+                                        && isLocal.test(each.node))
+                            .thenComparing(IN_SLOT)))
+        .map(each -> each.ofOwner(view));
+  }
+
+  private static Optional<TaskContainer> inSlot(SwarmView view, String asked) {
     String[] parts = asked.split("\\.", 2);
-    return view.serviceNamed(parts[0]).filter(service -> parts.length == 2).stream()
-        .flatMap(
-            service ->
-                (parts[1].startsWith(ONE_OFF)
-                    ? Stream.concat(
-                        view.tasksOf(service).stream(), OneOffs.of(view, service).stream())
-                    : view.tasksOf(service).stream()))
-        .flatMap(id -> of(view, id).stream())
+    Stream<TaskId> tasks =
+        view.serviceNamed(parts[0]).filter(service -> parts.length == 2).stream()
+            .flatMap(
+                service ->
+                    (parts[1].startsWith(ONE_OFF)
+                        ? Stream.concat(
+                            view.tasksOf(service).stream(), OneOffs.of(view, service).stream())
+                        : view.tasksOf(service).stream()));
+    return ofAll(view, tasks)
         .filter(each -> each.name.equals(asked) || each.isIn(view, parts[1]))
-        .max(
-            Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
-                .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
-                .thenComparing(each -> each.task.createdAt()));
+        .max(IN_SLOT);
+  }
+
+  private static Stream<TaskContainer> ofAll(SwarmView view, Stream<TaskId> tasks) {
+    return tasks.flatMap(id -> of(view, id).stream());
+  }
+
+  /** A restarted task may reuse its predecessor's container, which then has the newer name. */
+  private TaskContainer ofOwner(SwarmView view) {
+    TaskId own = new TaskId(name.substring(name.lastIndexOf('.') + 1));
+    return of(view, new SlotContainers(view).owner(own)).orElse(this);
   }
 
   private boolean isIn(SwarmView view, String asked) {

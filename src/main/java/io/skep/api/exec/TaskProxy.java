@@ -9,15 +9,12 @@ import io.skep.api.proxy.EngineClient;
 import io.skep.model.OneOff;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
-import io.skep.model.UrlText;
-import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.util.ByteString;
 
 /** Sends requests about the container of a task to the engine that has it. Thread-safe; blocks. */
 public final class TaskProxy {
@@ -33,34 +30,6 @@ public final class TaskProxy {
   /** Creates the proxy of a daemon. */
   public TaskProxy(NodeEngines engines) {
     this.engines = engines;
-  }
-
-  /**
-   * Finds the task whose container is meant. A plain container of this host with that name comes
-   * first.
-   */
-  public Optional<TaskContainer> container(SwarmView view, String asked) {
-    return TaskContainer.find(view, asked, engines::isLocal)
-        .filter(
-            found ->
-                asked.equals(found.id())
-                    || asked.equals(found.name())
-                    || !isOtherHere(asked, found));
-  }
-
-  private boolean isOtherHere(String asked, TaskContainer found) {
-    try {
-      EngineClient.Answer answer =
-          EngineClient.call(
-              engines.local(),
-              "GET",
-              "/containers/" + UrlText.encode(asked) + "/json",
-              ByteString.emptyByteString());
-      return answer.head().status() != 404
-          && !Json.tree(answer.body()).path("Id").asText().equals(found.id());
-    } catch (ApiException | IOException noEngine) {
-      return false;
-    }
   }
 
   /** Finds the task in which this client has created an exec. */

@@ -1,6 +1,7 @@
 package io.skep.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.UrlText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,11 @@ public final class Filters {
       filters.put(field.getKey(), values(field.getValue(), statusWhenBad));
     }
     return filters;
+  }
+
+  /** Returns filters as the value of the parameter, encoded for a query. */
+  public static String encode(Map<String, List<String>> filters) {
+    return UrlText.encode(Json.line(filters).utf8String().strip());
   }
 
   private static JsonNode tree(String text, int statusWhenBad) {

@@ -20,6 +20,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +156,15 @@ public final class IncomingRequest {
   public void replaceQuery(String rawQuery) {
     target = new RequestTarget(target.version(), target.versionText(), target.path(), rawQuery);
     head = head.withTarget(target.toString());
+  }
+
+  /** Gives a parameter another value, which is encoded already. */
+  public void replaceParameter(String name, String encoded) {
+    replaceQuery(
+        Stream.concat(
+                Stream.of(name + "=" + encoded),
+                Stream.of(target.rawQuery().split("&")).filter(it -> !it.startsWith(name + "=")))
+            .collect(Collectors.joining("&")));
   }
 
   /** Names the request's approval to its handler; null for none, whatever the client has sent. */

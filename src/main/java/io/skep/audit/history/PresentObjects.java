@@ -4,13 +4,16 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.state.ComposeStacks;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -37,10 +40,12 @@ record PresentObjects(SwarmView view) {
       return select(kind, (id, name) -> !asked.isEmpty() && name.equals(asked)).toList();
     }
     TaskName name = TaskName.of(asked);
+    Set<TaskId> ofCompose = Set.copyOf(new ComposeStacks(view).tasksNamed(asked));
     return tasks(
             (id, task) ->
-                task.serviceName().equals(name.service())
-                    && name.matches(id, task.slot(), task.nodeId(), this::isCalled))
+                ofCompose.contains(new TaskId(id))
+                    || (task.serviceName().equals(name.service())
+                        && name.matches(id, task.slot(), task.nodeId(), this::isCalled)))
         .max(Comparator.comparingLong(NamedObject::createdIndex))
         .stream()
         .toList();

@@ -1,8 +1,10 @@
 package io.skep.model.spec;
 
 import io.skep.model.spec.container.ContainerSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ public final class ComposeService {
 
   /** The service label with the {@code container_name} of a Compose file. */
   public static final String CONTAINER_NAME_LABEL = "io.skep.compose.container-name";
+
+  /** The container label with the result of {@link #containerName}. */
+  public static final String NAME_LABEL = "io.skep.compose.name";
 
   private ComposeService() {}
 
@@ -44,8 +49,28 @@ public final class ComposeService {
         .map(
             key ->
                 Optional.ofNullable(labels.get(CONTAINER_NAME_LABEL))
+                    .or(() -> nameInAliases(key, labels, task))
                     .filter(_ -> number == 1)
-                    .orElse(labels.get(ServiceSpec.STACK_LABEL) + "-" + key + "-" + number));
+                    .orElse(defaultName(labels, key, number)));
+  }
+
+  private static String defaultName(Map<String, String> labels, String key, long number) {
+    return labels.get(ServiceSpec.STACK_LABEL) + "-" + key + "-" + number;
+  }
+
+  /**
+   * Release 0.4.0 kept the container's name only as the network alias that follows the service's
+   * key, and added none if the two are the same.
+   */
+  private static Optional<String> nameInAliases(
+      String key, Map<String, String> labels, TaskSpec task) {
+    return Stream.<List<NetworkAttachment>>ofNullable(task.networks())
+        .filter(_ -> "compose".equals(labels.get(FORMAT_LABEL)))
+        .flatMap(List::stream)
+        .flatMap(network -> Stream.<List<String>>ofNullable(network.aliases()))
+        .filter(names -> names.contains(key) && !names.contains(defaultName(labels, key, 1)))
+        .map(names -> names.get(Math.min(names.lastIndexOf(key) + 1, names.size() - 1)))
+        .findFirst();
   }
 
   /** Whether it comes from a Compose file, even if its tasks keep Swarm's rules. */

@@ -1,0 +1,109 @@
+package io.skep.api.exec;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.model.socket.HostContainer;
+import io.skep.state.ComposeStacks;
+import io.skep.state.SwarmView;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which container a name means at this node's socket. Blocks.
+ *
+ * <p>A task's container also has the name of its slot, and the one that Compose would give it. A
+ * plain container of this host with such a name comes first. The exception is a stopped container
+ * whose place a service has taken: that keeps its name only to be removed or renamed.
+ */
+public final class ContainerNames {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
+
+  private final NodeEngines engines;
+  private final LocalContainers local;
+
+  /**
+   * The container of a task.
+   *
+   * @param otherHost the name of its node; empty if that is this one
+   */
+  record Meant(String id, String name, String otherHost) {}
+
+  /** Creates it for a daemon. */
+  public ContainerNames(NodeEngines engines) {
+    this.engines = engines;
+    this.local = new LocalContainers(engines.local());
+  }
+
+  /** Finds the task whose container is meant, on any node. */
+  public Optional<TaskContainer> task(SwarmView view, String asked) {
+    Optional<TaskContainer> named = TaskContainer.named(view, asked, engines::isLocal);
+    if (named.isPresent()) {
+      return named.filter(it -> !isOfPlainContainer(asked, it.name(), false));
+    }
+    return TaskContainer.withId(view, asked, engines::isLocal)
+        .filter(
+            it ->
+                asked.equals(it.id())
+                    || local.find(asked).filter(other -> !other.id().equals(it.id())).isEmpty());
+  }
+
+  /** Compares the name, as the engine also finds a container whose ID begins with {@code db}. */
+  private boolean isOfPlainContainer(String asked, String taskName, boolean removes) {
+    return !asked.equals(taskName)
+        && local
+            .find(asked)
+            .filter(other -> other.name().equals(asked) && other.service().isEmpty())
+            .filter(other -> removes || other.running() || successorOf(other).isEmpty())
+            .isPresent();
+  }
+
+  /**
+   * Finds the task that a name means; empty for IDs and plain containers, which the engine finds.
+   *
+   * @param removes whether the container is to be removed or renamed
+   */
+  Optional<Meant> meant(String asked, boolean removes) {
+    SwarmView view = view().orElse(null);
+    Optional<Meant> task =
+        view != null
+            ? TaskContainer.named(view, asked, engines::isLocal).map(it -> meant(view, it))
+            : isWorker() && !ID.matcher(asked).matches()
+                ? local.tasks().named(asked).map(it -> new Meant(it.id(), it.name(), ""))
+                : Optional.empty();
+    return task.filter(it -> !isOfPlainContainer(asked, it.name(), removes));
+  }
+
+  private Meant meant(SwarmView view, TaskContainer task) {
+    String host =
+        view.node(task.node())
+            .map(node -> ObjectLookup.hostname(node.value()))
+            .filter(name -> !name.isEmpty())
+            .orElse(task.node().value());
+    return new Meant(task.id(), task.name(), engines.isLocal(task.node()) ? "" : host);
+  }
+
+  /** Returns the service that has taken the place of a container of this host. */
+  Optional<String> successorOf(String asked) {
+    return view().isPresent() || isWorker()
+        ? local.find(asked).flatMap(this::successorOf)
+        : Optional.empty();
+  }
+
+  private Optional<String> successorOf(HostContainer old) {
+    return view()
+        .map(view -> new ComposeStacks(view).successorOf(old))
+        .orElseGet(
+            () ->
+                old.isOfCompose() && isWorker()
+                    ? local.tasks().successorOf(old)
+                    : Optional.empty());
+  }
+
+  private Optional<SwarmView> view() {
+    return engines.lifecycle().manager().map(swarm -> swarm.view().current());
+  }
+
+  private boolean isWorker() {
+    return new Gate(engines.lifecycle()).isWorker();
+  }
+}

@@ -1,0 +1,156 @@
+package io.skep.api.exec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.exec.ContainerNames.Meant;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Filters;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.model.UrlText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Replaces the {@link ContainerNames} of tasks in a request for this host's engine, which knows
+ * only their IDs and full names. Blocks.
+ */
+public record ContainerReferences(ContainerNames names) {
+  /** Further names in one list are left to the engine, as each may cost a call to it. */
+  private static final int MAX_NAMES = 100;
+
+  private static final List<String> NAMESPACES = List.of("NetworkMode", "PidMode", "IpcMode");
+  private static final String JOINED = "container:";
+
+  /** A filter's regular expression that spells out one name, with or without anchors. */
+  private static final Pattern ONE_NAME = Pattern.compile("\\^?(?:/\\??)?([\\w.\\\\-]+)\\$?");
+
+  /** Changes a request that was let in; throws {@link ApiException} if a task is out of reach. */
+  public void resolve(IncomingRequest request) throws IOException {
+    List<String> path = request.target().segments();
+    String route = request.head().method() + " " + String.join("/", path);
+    switch (route) {
+      case "GET containers/json" -> inFilter(request);
+      case "POST containers/create" -> inNewContainer(request);
+      case "POST containers/prune" -> {}
+      case "POST commit" ->
+          id(request.query().text("container"), false, 404)
+              .ifPresent(id -> request.replaceParameter("container", UrlText.encode(id)));
+      default -> {
+        if (path.size() > 1 && path.getFirst().equals("containers")) {
+          inPath(request, path);
+        } else if (route.matches("POST networks/[^/]+/(dis)?connect")) {
+          inConnection(request);
+        }
+      }
+    }
+  }
+
+  private void inPath(IncomingRequest request, List<String> path) {
+    String operation = path.size() > 2 ? path.get(2) : request.head().method();
+    Optional<String> task = id(path.get(1), Set.of("DELETE", "rename").contains(operation), 404);
+    task.ifPresent(id -> request.pin(1, id));
+    if (task.isEmpty() && Set.of("start", "restart").contains(operation)) {
+      names
+          .successorOf(path.get(1))
+          .ifPresent(service -> request.answerWith(takenOver(path.get(1), service)));
+    }
+  }
+
+  private static ApiResponse takenOver(String container, String service) {
+    return ApiResponse.error(
+        409,
+        ("service %2$s has taken the place of container %1$s, which would run beside it with the"
+                + " same data; to restart the service, run 'skep restart %2$s'")
+            .formatted(container, service));
+  }
+
+  private void inConnection(IncomingRequest request) throws IOException {
+    if (body(request) instanceof ObjectNode body) {
+      id(body.path("Container").asText(), false, 404)
+          .ifPresent(id -> request.replaceBody(body.put("Container", id)));
+    }
+  }
+
+  /** Refuses with 400, as clients take a 404 for a missing image and pull that. */
+  private void inNewContainer(IncomingRequest request) throws IOException {
+    JsonNode body = body(request);
+    if (!(body.path("HostConfig") instanceof ObjectNode config)) {
+      return;
+    }
+    ObjectNode sent = config.deepCopy();
+    for (String field : NAMESPACES) {
+      String mode = config.path(field).asText();
+      if (mode.startsWith(JOINED)) {
+        id(mode.substring(JOINED.length()), false, 400)
+            .ifPresent(id -> config.put(field, JOINED + id));
+      }
+    }
+    if (config.path("VolumesFrom") instanceof ArrayNode sources) {
+      for (int i = 0; i < Math.min(sources.size(), MAX_NAMES); i++) {
+        String source = sources.get(i).asText();
+        String name = source.replaceFirst(":.*", "");
+        Optional<String> id = id(name, false, 400);
+        if (id.isPresent()) {
+          sources.set(i, id.get() + source.substring(name.length()));
+        }
+      }
+    }
+    if (!config.equals(sent)) {
+      request.replaceBody(body);
+    }
+  }
+
+  /**
+   * Only a whole name adds its task, so that a script which removes {@code shop-*} spares those.
+   */
+  private void inFilter(IncomingRequest request) {
+    String text = request.query().text("filters");
+    if (!text.contains("\"name\"")) {
+      return;
+    }
+    Map<String, List<String>> filters = new HashMap<>(Filters.parse(text, 400));
+    List<String> asked = filters.getOrDefault("name", List.of());
+    List<String> all = new ArrayList<>(asked);
+    asked.stream()
+        .limit(MAX_NAMES)
+        .map(ONE_NAME::matcher)
+        .filter(Matcher::matches)
+        .flatMap(name -> names.meant(name.group(1).replace("\\", ""), false).stream())
+        .forEach(task -> all.add(task.name()));
+    if (all.size() > asked.size()) {
+      filters.put("name", all);
+      request.replaceParameter("filters", Filters.encode(filters));
+    }
+  }
+
+  private Optional<String> id(String asked, boolean removes, int statusIfElsewhere) {
+    Optional<Meant> task = names.meant(asked, removes);
+    if (task.isPresent() && !task.get().otherHost().isEmpty()) {
+      throw new ApiException(
+          statusIfElsewhere,
+          "No such container on this host: %s is on %s; run this command there"
+              .formatted(asked, task.get().otherHost()));
+    }
+    return task.filter(it -> !it.name().equals(asked)).map(Meant::id);
+  }
+
+  /** A malformed body is left to the engine, which has its own words for that. */
+  private static JsonNode body(IncomingRequest request) throws IOException {
+    var _ = request.body();
+    try {
+      return request.json();
+    } catch (ApiException malformed) {
+      return Json.object();
+    }
+  }
+}

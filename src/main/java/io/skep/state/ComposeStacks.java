@@ -1,0 +1,154 @@
+package io.skep.state;
+
+import io.skep.entity.deployment.ContainerStep;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.socket.HostContainer;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.node.NodeDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The stacks of a view in the terms of Docker Compose: as projects with named containers. */
+public record ComposeStacks(SwarmView view) {
+  /** Returns the services of all stacks, by the name of their stack. */
+  private Stream<Map.Entry<String, ServiceId>> members() {
+    return view.services().entrySet().stream()
+        .flatMap(
+            each ->
+                each.getValue().value().spec().label(ServiceSpec.STACK_LABEL).stream()
+                    .map(stack -> Map.entry(stack, each.getKey())));
+  }
+
+  /** Returns the services of all stacks. */
+  public List<ServiceId> services() {
+    return members().map(Map.Entry::getValue).toList();
+  }
+
+  /** Returns the services of a stack; none if there is no such stack. */
+  public List<ServiceId> services(String stack) {
+    return members().filter(it -> it.getKey().equals(stack)).map(Map.Entry::getValue).toList();
+  }
+
+  /** Whether a stack has this name. */
+  public boolean has(String stack) {
+    return members().anyMatch(it -> it.getKey().equals(stack));
+  }
+
+  /** Returns a stack with a service that mounts the local volume of this name. */
+  public Optional<String> mounting(String volume) {
+    return members()
+        .filter(
+            each ->
+                Stream.<TaskSpec>ofNullable(service(each.getValue()).spec().taskTemplate())
+                    .anyMatch(
+                        task ->
+                            LocalVolumes.of(task).contains(volume)
+                                || LocalVolumes.onlyRead(task).contains(volume)))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  /**
+   * Returns the labels by which Compose would know a task's container as its own; empty outside of
+   * a stack. No file has this hash, so {@code docker compose up} never takes a task for up to date.
+   */
+  public Optional<Map<String, String>> labels(Task task) {
+    Map<String, String> ofService = ReadableViews.labels(view, task);
+    return ComposeService.key(task.serviceName(), ofService, task.spec())
+        .map(
+            key ->
+                Map.of(
+                    ComposeLabels.PROJECT,
+                    ofService.getOrDefault(ServiceSpec.STACK_LABEL, ""),
+                    ComposeLabels.SERVICE,
+                    key,
+                    ComposeLabels.CONTAINER_NUMBER,
+                    Long.toString(Math.max(task.slot(), 1)),
+                    ComposeLabels.ONE_OFF,
+                    "False",
+                    ComposeLabels.CONFIG_HASH,
+                    "stack",
+                    ComposeLabels.CONFIG_FILES,
+                    ""));
+  }
+
+  /**
+   * Returns the name under which Compose shows a task. That of a global service is {@code
+   * SERVICE.HOSTNAME}, as Compose's name would be the same on all nodes.
+   */
+  public String shownName(Task task) {
+    return Optional.ofNullable(task.nodeId())
+        .filter(_ -> isGlobal(task))
+        .flatMap(view::node)
+        .map(node -> node.value().description())
+        .map(NodeDescription::hostname)
+        .map(hostname -> task.serviceName() + "." + hostname)
+        .or(() -> containerName(task))
+        .orElse(task.slotName());
+  }
+
+  /** Returns the name that Compose would give a task's container; empty outside of a stack. */
+  public Optional<String> containerName(Task task) {
+    return OneOff.is(task.serviceId())
+        ? Optional.empty()
+        : ComposeService.containerName(
+            task.serviceName(), ReadableViews.labels(view, task), task.spec(), task.slot());
+  }
+
+  /** Returns the tasks whose container Compose would give this name, also those that have ended. */
+  public List<TaskId> tasksNamed(String name) {
+    return members()
+        .flatMap(each -> view.tasksOf(each.getValue()).stream())
+        .filter(
+            id ->
+                view.task(id)
+                    .flatMap(task -> containerName(task.value()))
+                    .filter(name::equals)
+                    .isPresent())
+        .toList();
+  }
+
+  /**
+   * Returns the service that has taken the place of a container of Compose, for as long as that
+   * service exists. The view keeps only the latest deployments, and those name only the containers
+   * that they had to stop. So a container also counts if it is older than the service that was
+   * deployed from its Compose file.
+   */
+  public Optional<String> successorOf(HostContainer old) {
+    if (!old.isOfCompose()) {
+      return Optional.empty();
+    }
+    return view.serviceNamed(old.nameInStack())
+        .map(this::service)
+        .filter(it -> ComposeService.isOfComposeFile(it.spec()))
+        .filter(it -> old.precedes(it.name(), it.createdAt()))
+        .map(Service::name)
+        .or(
+            () ->
+                view.shared().deployments().all().values().stream()
+                    .flatMap(each -> each.value().changes().stops().stream())
+                    .filter(step -> step.id().equals(old.id()))
+                    .map(ContainerStep::service)
+                    .filter(service -> view.serviceNamed(service).isPresent())
+                    .findFirst());
+  }
+
+  /** Whether the task's slot is its node. The first slot of a replicated job is 0 as well. */
+  public boolean isGlobal(Task task) {
+    return view.service(task.serviceId()).filter(it -> it.value().spec().isGlobal()).isPresent();
+  }
+
+  private Service service(ServiceId id) {
+    return view.service(id).orElseThrow().value();
+  }
+}
