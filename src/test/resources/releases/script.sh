@@ -85,6 +85,13 @@ step 3 'a scheduled job whose first run fails' '
   echo "services: {job: {image: busybox, command: [\"false\"], deploy: {mode: replicated-job,
     restart_policy: {condition: none}, labels: {io.skep.cron: \"@daily\"}}}}" >job.yaml
   status skep deploy -c job.yaml nightly; status docker service rm nightly_job'
+step 3 'remove the containers of Compose beside a stack of their name' '
+  echo "services: {app: {image: busybox, network_mode: none}}" >old.yaml
+  compose() { DOCKER_HOST=unix:///run/skep/skep.sock docker-compose -p old -f old.yaml "$@"; }
+  status compose create
+  status create old_app --label com.docker.stack.namespace=old busybox sleep 999; runs old_app 1
+  status compose down; docker -H "$ENGINE" ps -aq --filter name=old-app | wc -l
+  containers old_app | wc -l; status docker service rm old_app'
 step 3 'a one-off command' 'skep run web -- sh -c "echo \$A; exit 3"; echo "exit $?"'
 step 3 'drain the only node' '
   node=$(docker node ls -q); status skep drain --deadline 5s "$node"

@@ -10,6 +10,7 @@ import io.skep.api.audit.AuditRoutes;
 import io.skep.api.audit.ProofRoutes;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.backup.BackupRoute;
+import io.skep.api.compose.ProjectNetworks;
 import io.skep.api.data.SocketGate;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
@@ -293,7 +294,9 @@ public final class Daemon implements AutoCloseable {
         new LoggedSwarmEvents(host),
         Release.CURRENT.version(),
         Clock.systemUTC());
-    NetworkRoutes.add(routes, engineProxy, host);
+    Router.Builder networks = Router.builder();
+    NetworkRoutes.add(networks, engineProxy, host);
+    routes.include(networks.build(), new ProjectNetworks(host)::showing);
     SocketGate volumes = new SocketGate(engineProxy, host::data, host);
     new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes, volumes::removing);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);

@@ -55,6 +55,11 @@ public enum Default {
       "docker volume prune, for a volume that a stopped service needs",
       "removes it",
       "spares it"),
+  COMPOSE_COMMANDS(
+      5,
+      "docker compose, for a project with the name of a stack",
+      "works on the containers that Compose has created",
+      "shows the stack's tasks, and may not change them"),
   FIRST_RUNS(
       5,
       "the first run of a scheduled job that skep deploy has changed",

@@ -3,6 +3,7 @@ package io.skep.api.access;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.api.access.RouteRule.Scope;
+import io.skep.api.compose.ComposeClients;
 import io.skep.api.exec.ContainerNames;
 import io.skep.api.exec.ContainerReferences;
 import io.skep.api.exec.TaskContainer;
@@ -11,8 +12,10 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestFilter;
+import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Headers;
 import io.skep.api.proxy.EngineProxy;
@@ -39,6 +42,7 @@ public final class AccessControl implements RequestFilter {
   private final TaskProxy tasks;
   private final ContainerNames names;
   private final ContainerReferences references;
+  private final ComposeClients compose;
   private final VolumeScope volumes;
   private final AccessLog log;
   private final ApprovalFilter approvals;
@@ -52,6 +56,7 @@ public final class AccessControl implements RequestFilter {
     this.tasks = tasks;
     this.names = new ContainerNames(tasks.engines());
     this.references = new ContainerReferences(names);
+    this.compose = new ComposeClients(tasks.engines(), engine);
     this.volumes = new VolumeScope(engine, lifecycle);
     this.log = new AccessLog(gate);
     this.approvals = new ApprovalFilter(new ApprovalLog(gate, log));
@@ -97,6 +102,7 @@ public final class AccessControl implements RequestFilter {
       references.resolve(request);
       return;
     }
+    RequestTarget sent = request.target();
     TaskContainer container = container(request, rule, swarm).orElse(null);
     if (!trusted) {
       RequestActions wanted =
@@ -116,6 +122,16 @@ public final class AccessControl implements RequestFilter {
     }
     if (rule.scope() == Scope.APPROVAL) {
       ApprovalFilter.putInLine(request, rule);
+    }
+    Optional<ApiResponse> toCompose =
+        compose.answer(
+            request,
+            sent,
+            swarm.view().current(),
+            () -> trusted ? Rights.ALL : identities.rights(request.principal()));
+    if (toCompose.isPresent()) {
+      request.answerWith(toCompose.get());
+      return;
     }
     if (rule.scope() != Scope.CONTAINER) {
       // These routes need their rights for all containers, so the name can be resolved afterwards.

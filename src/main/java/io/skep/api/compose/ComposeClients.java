@@ -1,0 +1,63 @@
+package io.skep.api.compose;
+
+import io.skep.access.Rights;
+import io.skep.api.exec.NodeEngines;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.RequestTarget;
+import io.skep.api.http.message.Headers;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.model.Default;
+import io.skep.state.ComposeStacks;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Answers the requests of Docker Compose that concern a stack. A project with the name of a stack
+ * is that stack. Blocks.
+ */
+public record ComposeClients(NodeEngines engines, EngineProxy engine) {
+  /** How the {@code User-Agent} begins since Compose 2, as a plugin and on its own. */
+  private static final String AGENT = "compose/";
+
+  /** Compose 1 reads its labels from each container's description, so it is shown no tasks. */
+  private static final String FIRST_AGENT = "docker-compose/";
+
+  /** Whether the client is a Compose that is shown stacks, under the swarm's defaults. */
+  static boolean isShownStacks(Headers headers, int defaults) {
+    return isFrom(AGENT, headers, defaults);
+  }
+
+  private static boolean isFrom(String agent, Headers headers, int defaults) {
+    return headers.value("User-Agent").orElse("").startsWith(agent)
+        && Default.COMPOSE_COMMANDS.isIn(defaults);
+  }
+
+  /**
+   * Returns the answer to a request that was let in; empty to pass the request on.
+   *
+   * @param sent its target before access control has narrowed it
+   */
+  public Optional<ApiResponse> answer(
+      IncomingRequest request, RequestTarget sent, SwarmView view, Supplier<Rights> rights)
+      throws IOException {
+    Headers headers = request.head().headers();
+    boolean isShown = isShownStacks(headers, view.defaults());
+    if (!isShown && !isFrom(FIRST_AGENT, headers, view.defaults())) {
+      return Optional.empty();
+    }
+    ComposeStacks stacks = new ComposeStacks(view);
+    if (stacks.services().isEmpty()) {
+      return Optional.empty();
+    }
+    if (sent.segments().equals(List.of("containers", "json"))) {
+      return isShown
+          ? new ProjectList(engines, engine, stacks, rights.get()).answer(sent)
+          : Optional.empty();
+    }
+    return new ProjectChanges(engine, stacks, rights.get(), request).refusal();
+  }
+}

@@ -1,0 +1,153 @@
+package io.skep.api.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.exec.LocalContainers;
+import io.skep.api.exec.TaskContainer;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Filters;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.entity.network.Network;
+import io.skep.model.UrlText;
+import io.skep.model.socket.ComposeChange;
+import io.skep.model.socket.HostContainer;
+import io.skep.model.socket.LabelFilter;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.ComposeStacks;
+import io.skep.state.ReadableViews;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Refuses a request of Compose that would change a stack. Only the container of {@code docker
+ * compose run} is Compose's to create, stop and remove. Blocks.
+ */
+record ProjectChanges(
+    EngineProxy engine, ComposeStacks stacks, Rights rights, IncomingRequest request) {
+  /** Compose passes over a 409 for a volume or an image, and exits with 0. */
+  private static final int REFUSED = 403;
+
+  /** Returns the refusal; empty to pass the request on, perhaps with other networks. */
+  Optional<ApiResponse> refusal() throws IOException {
+    List<String> path = request.target().segments();
+    String method = request.head().method();
+    if (method.equals("POST") && path.size() == 3 && path.getFirst().equals("containers")) {
+      return ComposeChange.ofContainer(path.getLast())
+          .flatMap(change -> refuse(change, ofContainer(path.get(1))));
+    }
+    if (method.equals("DELETE") && path.size() == 2) {
+      return refuse(ComposeChange.REMOVE, ofRemoved(path.getFirst(), path.getLast()));
+    }
+    return switch (method + " " + request.target().path()) {
+      case "POST /containers/create" -> ofNewContainer(request.json());
+      case "POST /networks/create" -> refuse(ComposeChange.CREATE, project(request.json()));
+      case "POST /volumes/create" -> {
+        // A one-off container may have volumes of its own.
+        String name = request.json().path("Name").asText();
+        yield refuse(
+            ComposeChange.CREATE,
+            project(request.json()).filter(_ -> stacks.mounting(name).isPresent()));
+      }
+      // Only down asks for these, which may be all that it does to a stack without containers.
+      case "GET /networks" ->
+          refuse(
+              ComposeChange.REMOVE,
+              filter()
+                  .value(ComposeLabels.NETWORK)
+                  .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
+      case "GET /images/json" ->
+          refuse(ComposeChange.REMOVE, filter().value(ComposeLabels.PROJECT));
+      default -> Optional.empty();
+    };
+  }
+
+  private LabelFilter filter() {
+    return LabelFilter.of(Filters.parse(request.query().text("filters"), 400));
+  }
+
+  private static Optional<String> project(JsonNode created) {
+    return Optional.ofNullable(created.path("Labels").path(ComposeLabels.PROJECT).textValue());
+  }
+
+  private Optional<String> ofContainer(String id) {
+    return TaskContainer.withId(stacks.view(), id, _ -> false)
+        .map(it -> ReadableViews.labels(stacks.view(), it.task()).get(ServiceSpec.STACK_LABEL))
+        .or(
+            () ->
+                new LocalContainers(engine)
+                    .find(id)
+                    .filter(HostContainer::isOfCompose)
+                    .map(it -> it.label(ComposeLabels.PROJECT)));
+  }
+
+  private Optional<String> ofRemoved(String kind, String name) {
+    return switch (kind) {
+      case "containers" -> ofContainer(name);
+      case "networks" -> owner(kind, name);
+      case "volumes" -> owner(kind, name).or(() -> stacks.mounting(name));
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns the project or the stack that has created a network or volume of this host. */
+  private Optional<String> owner(String kind, String name) {
+    Map<String, String> labels =
+        new LocalContainers(engine).labelsAt("/" + kind + "/" + UrlText.encode(name));
+    return Optional.ofNullable(labels.get(ComposeLabels.PROJECT))
+        .or(() -> Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL)));
+  }
+
+  private Optional<ApiResponse> ofNewContainer(JsonNode container) {
+    Optional<String> stack = project(container).filter(stacks::has);
+    if (stack.isEmpty()
+        || !container.path("Labels").path(ComposeLabels.ONE_OFF).asText().equals("True")) {
+      return refuse(ComposeChange.CREATE, stack);
+    }
+    // The engine may still have the project's bridge, which has the name of the stack's network.
+    JsonNode endpoints = container.at("/NetworkingConfig/EndpointsConfig");
+    for (var each : stacks.view().shared().networks().entrySet()) {
+      Network network = each.getValue().value();
+      boolean isFirst = container.at("/HostConfig/NetworkMode").asText().equals(network.name());
+      if (!network.spec().spans() || !(isFirst || endpoints.has(network.name()))) {
+        continue;
+      }
+      if (!network.spec().attachable()) {
+        return refuse(ComposeChange.JOIN_NETWORK, stack);
+      }
+      if (isFirst) {
+        container.withObject("/HostConfig").put("NetworkMode", each.getKey().value());
+      }
+      if (endpoints instanceof ObjectNode named && named.has(network.name())) {
+        named.set(each.getKey().value(), named.remove(network.name()));
+      }
+    }
+    request.replaceBody(container);
+    return Optional.empty();
+  }
+
+  private Optional<ApiResponse> refuse(ComposeChange change, Optional<String> project) {
+    return project
+        .filter(stacks::has)
+        .map(
+            stack ->
+                change.isPartOfDown() && hasOldContainers(stack)
+                    ? change.refusal(stack, engine.client().address().toString())
+                    : change.refusal(stack))
+        .map(words -> ApiResponse.error(REFUSED, words));
+  }
+
+  private boolean hasOldContainers(String stack) {
+    return rights.allow(new Action(Verb.READ, Kind.CONTAINER))
+        && new LocalContainers(engine)
+            .labelled(ComposeLabels.PROJECT + "=" + stack).stream()
+                .anyMatch(HostContainer::isOfCompose);
+  }
+}

@@ -1,0 +1,55 @@
+package io.skep.model.socket;
+
+import java.util.Optional;
+
+/** What Docker Compose may try to do to a stack, with the commands that do it instead. */
+public enum ComposeChange {
+  CREATE(
+      "To apply its files, run 'skep deploy %1$s'. For a one-off command, use 'docker compose run --no-deps' or 'skep run'"),
+  JOIN_NETWORK("Its network is not attachable; for a one-off command, use 'skep run'"),
+  START("To start it, run 'skep start %1$s'"),
+  RESTART("To restart it, run 'skep restart %1$s'"),
+  /** {@code docker compose down} begins with the same request as {@code docker compose stop}. */
+  STOP("To stop it, run 'skep stop %1$s'. To remove it, run 'docker stack rm %1$s'"),
+  REMOVE("To remove it but not its volumes, run 'docker stack rm %1$s'");
+
+  private final String remedy;
+
+  ComposeChange(String remedy) {
+    this.remedy = remedy;
+  }
+
+  /**
+   * Returns the change that {@code POST /containers/ID/OPERATION} makes; empty if it makes none.
+   */
+  public static Optional<ComposeChange> ofContainer(String operation) {
+    return Optional.ofNullable(
+        switch (operation) {
+          case "rename", "update" -> CREATE;
+          case "start", "unpause" -> START;
+          case "restart" -> RESTART;
+          case "stop", "kill", "pause" -> STOP;
+          default -> null;
+        });
+  }
+
+  /** Whether {@code docker compose down} may have asked for it. */
+  public boolean isPartOfDown() {
+    return this == STOP || this == REMOVE;
+  }
+
+  /** Returns the message that refuses it. */
+  public String refusal(String stack) {
+    return ("%1$s is a stack, which Compose cannot change. " + remedy).formatted(stack);
+  }
+
+  /**
+   * Returns the message for a host that still has containers from before the take-over.
+   *
+   * @param engine the address of the engine's own socket, at which Compose sees only those
+   */
+  public String refusal(String stack, String engine) {
+    return "%s. To remove only the old containers, run 'docker -H %s compose down' on their host, without --volumes"
+        .formatted(refusal(stack), engine);
+  }
+}
