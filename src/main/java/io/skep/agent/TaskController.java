@@ -14,6 +14,7 @@ import io.skep.agent.session.Backoff;
 import io.skep.model.Failures;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentMessage;
@@ -189,7 +190,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       }
       case STARTED -> {
         // After docker restart, the task's successor waits for this container to stop.
-        if (TaskStatus.INTERRUPTED.equals(record.status().message())) {
+        Ending ending = record.status().ending();
+        if (ending != null && ending.cameFromOutside()) {
           return onWord(Word.RUNS);
         }
       }
