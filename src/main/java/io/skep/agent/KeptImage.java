@@ -20,13 +20,10 @@ import java.util.stream.Stream;
  * earlier containers, since anybody may have moved the tag on the node. Its methods block.
  */
 record KeptImage(Engine engine, AssignedTask task) {
-  /** Whether the task's image is to be pulled. A restart never gets a newer one. */
+  /** Whether the task's image is to be pulled. */
   boolean needsPull() {
     return switch (policy()) {
-      case ALWAYS ->
-          RestartLabel.marks(task.serviceLabels(), task.spec())
-              ? !engine.hasImage(name())
-              : ImagePuller.mayDiffer(engine, name());
+      case ALWAYS -> ImagePuller.mayDiffer(engine, name());
       case MISSING, TAKEN_OVER -> !engine.hasImage(chosen());
       case NEVER -> false;
     };
@@ -84,11 +81,15 @@ record KeptImage(Engine engine, AssignedTask task) {
     return Stream.of(image, image + ":latest").map(ImageName::familiar).anyMatch(name()::equals);
   }
 
+  /** A restart counts as a forced update, but goes on with the image from before it. */
   private Optional<String> earlier() {
-    return engine
-        .list(
-            Map.of(TaskLabels.SERVICE_ID, task.serviceId().value(), TaskLabels.KEPT_IMAGE, mark()))
-        .stream()
+    boolean isRestart = RestartLabel.marks(task.serviceLabels(), task.spec());
+    return engine.list(Map.of(TaskLabels.SERVICE_ID, task.serviceId().value())).stream()
+        .filter(
+            each ->
+                isRestart
+                    ? each.label(TaskLabels.KEPT_IMAGE).startsWith(name() + " ")
+                    : each.label(TaskLabels.KEPT_IMAGE).equals(mark()))
         .map(ContainerSummary::image)
         .filter(engine::hasImage)
         .findFirst();

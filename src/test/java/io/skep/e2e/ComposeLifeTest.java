@@ -124,6 +124,28 @@ final class ComposeLifeTest {
       starts.merge("pair 2", 1, Integer::sum);
       check("docker stop and start");
 
+      host.docker().ok("stop", container("app 1"));
+      if (daemon != null) {
+        await()
+            .untilAsserted(
+                () -> assertThat(daemon.skep("why", "shop_app").out()).contains("docker start"));
+      }
+      up(1);
+      starts.merge("app 1", 1, Integer::sum);
+      check("up with a stopped container");
+
+      for (String verb : List.of("stop", "start", "restart")) {
+        if (daemon == null) {
+          compose(verb);
+        } else {
+          daemon.skep(verb, "shop").orThrow();
+        }
+        if (!verb.equals("stop")) {
+          starts.replaceAll((_, count) -> count + 1);
+          check(verb);
+        }
+      }
+
       up(1);
       check("up without a change");
       up(2);

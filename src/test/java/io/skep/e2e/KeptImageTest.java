@@ -54,9 +54,11 @@ final class KeptImageTest {
 
       engine.ok("pull", name);
       String second = tagged(engine, name);
-      String crashed = container(engine);
-      engine.ok("kill", crashed);
-      await().until(() -> !container(engine).matches("|" + crashed));
+      daemon.skep("restart", "shop").orThrow();
+      String restarted = container(engine);
+      Files.writeString(Path.of(file), project(name).replace("restart:", "init: true, restart:"));
+      daemon.skep("deploy", "-c", file, "shop").orThrow();
+      assertThat(container(engine)).isNotEqualTo(restarted);
       assertThat(running(engine)).isEqualTo(first).isNotEqualTo(second);
 
       registry.push(1, "latest");

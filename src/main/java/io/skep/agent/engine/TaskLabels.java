@@ -76,7 +76,7 @@ public final class TaskLabels {
   public static final String OWN_ADDRESS = "io.skep.own-address";
 
   /** Only in the result of {@link #current}: the task for which a reused container was created. */
-  public static final String FIRST_TASK_ID = "io.skep.first-task.id";
+  public static final String FIRST_TASK_ID = "first-task.id";
 
   private TaskLabels() {}
 

@@ -8,6 +8,7 @@ import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,12 @@ record Change(@Nullable Record old, Record changed) {
       return this;
     }
     ServiceSpec before = old instanceof ServiceSpec spec ? spec : null;
-    ServiceSpec after = marked(service, now);
+    boolean restarts =
+        before != null
+            && !before.label(RestartLabel.LABEL).equals(service.label(RestartLabel.LABEL))
+            && List.of(before.label(RestartLabel.LABEL), service.label(RestartLabel.LABEL))
+                .contains(now.label(RestartLabel.LABEL));
+    ServiceSpec after = marked(service, now, !restarts);
     if (Autoscaling.isAsked(now)
         && Autoscaling.isAsked(after)
         && !now.replicas().equals(after.replicas())) {
@@ -39,7 +45,7 @@ record Change(@Nullable Record old, Record changed) {
               : before;
       after = after.withImage(now.image());
     }
-    return new Change(before == null ? null : marked(before, now), after);
+    return new Change(before == null ? null : marked(before, now, !restarts), after);
   }
 
   /** Returns the spec as the swarm would keep it, with its replicas within their bounds. */
@@ -50,8 +56,11 @@ record Change(@Nullable Record old, Record changed) {
   /**
    * Takes over the marks of what has happened and cannot be taken back: a rebalance, a restart, and
    * a forced run of a scheduled job, which an older counter would repeat.
+   *
+   * @param keepsRestart false if the last restart is this change's own, as a deployment restarts
+   *     the clients of a service both on its way and on its way back
    */
-  private static ServiceSpec marked(ServiceSpec spec, ServiceSpec now) {
+  private static ServiceSpec marked(ServiceSpec spec, ServiceSpec now, boolean keepsRestart) {
     ServiceSpec moved =
         now.label(RebalanceLabel.LABEL)
             .map(mark -> spec.withLabel(RebalanceLabel.LABEL, mark))
@@ -60,7 +69,7 @@ record Change(@Nullable Record old, Record changed) {
     TaskSpec present = now.taskTemplate();
     return Schedule.isAsked(now) && task != null && present != null
         ? moved.withTaskTemplate(task.withForceUpdate(present.forceUpdate()))
-        : RestartLabel.keptIn(moved, now);
+        : keepsRestart ? RestartLabel.keptIn(moved, now) : moved;
   }
 
   private static String tag(ServiceSpec spec) {

@@ -304,19 +304,20 @@ public final class StackDraft {
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
             .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
     boolean isSame = task.equals(present.spec().taskTemplate());
-    boolean isForced = isSame && (isDue || isStuck(id, present) || isDown(id, present));
-    if (isSame && !isForced) {
-      // The mark of a restart alone is no reason for a deployment.
-      return present
-          .spec()
-          .label(RestartLabel.LABEL)
-          .map(mark -> spec.withLabel(RestartLabel.LABEL, mark))
-          .orElse(spec);
-    }
-    return spec.withTaskTemplate(
-        task.withForceUpdate(
-            EndedServices.forceUpdate(view, id, task, isDue)
-                .orElse(task.forceUpdate() + (isForced ? 1 : 0))));
+    boolean isRetry = isSame && isStuck(id, present);
+    boolean isForced = isRetry || (isSame && (isDue || isDown(id, present)));
+    long count =
+        isSame && !isForced
+            ? task.forceUpdate()
+            : EndedServices.forceUpdate(view, id, task, isDue)
+                .orElse(task.forceUpdate() + (isForced ? 1 : 0));
+    // Compose restarts a container whose settings are the same. No file knows of earlier restarts.
+    Optional<String> mark =
+        isForced && !isRetry && ComposeService.is(task) && view.allows(Feature.KEPT_CONTAINERS)
+            ? Optional.of(Long.toString(count))
+            : present.spec().label(RestartLabel.LABEL);
+    ServiceSpec forced = spec.withTaskTemplate(task.withForceUpdate(count));
+    return mark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced);
   }
 
   /** Each encryption has another result, which would pass for new credentials. */
@@ -394,7 +395,10 @@ public final class StackDraft {
         .isPresent();
   }
 
-  /** Whether it is a service of Compose that has ended badly, and that no policy starts again. */
+  /**
+   * Whether it is a service of Compose that has ended badly or was stopped, and that no policy
+   * starts again.
+   */
   private boolean isDown(ServiceId id, Service service) {
     if (service.rests()) {
       return service.hasMessage(UpdateStatus.HAD_FAILED);
@@ -404,8 +408,9 @@ public final class StackDraft {
     return ComposeService.is(DeclaredSpec.task(service.spec()))
         && !service.spec().runsToCompletion()
         && !current.isEmpty()
-        && current.stream()
-            .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE);
+        && (current.stream().anyMatch(task -> task.status().wasStoppedByUser())
+            || current.stream()
+                .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE));
   }
 
   /** An update also pauses at a program that is meant to end, and has done so. */
