@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the body of {@code POST /containers/create}. Fields that the spec leaves out are left out.
  */
 final class ContainerJson {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
   private final ContainerRequest request;
   private final EngineApiVersion version;
   private final ObjectNode body = EngineApi.JSON.createObjectNode();
@@ -64,6 +66,11 @@ final class ContainerJson {
     text("WorkingDir", spec.dir());
     text("User", spec.user());
     text("StopSignal", spec.stopSignal());
+    Long grace = spec.stopGracePeriod();
+    if (grace != null) {
+      // When the engine itself stops, it waits this long for the container, by default 10 s.
+      body.put("StopTimeout", Math.min(Math.ceilDiv(grace, NANOS_PER_SECOND), Integer.MAX_VALUE));
+    }
     body.put("Tty", spec.tty());
     body.put("OpenStdin", spec.openStdin());
   }

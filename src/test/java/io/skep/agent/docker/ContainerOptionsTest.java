@@ -118,6 +118,7 @@ final class ContainerOptionsTest {
     assertThat(config.path("User").asText()).isEqualTo("nobody");
     assertThat(config.path("WorkingDir").asText()).isEqualTo("/tmp");
     assertThat(config.path("StopSignal").asText()).isEqualTo("SIGQUIT");
+    assertThat(config.path("StopTimeout").asInt()).isEqualTo(3);
     assertThat(config.path("Tty").asBoolean()).isTrue();
     assertThat(config.path("OpenStdin").asBoolean()).isTrue();
     assertThat(config.path("Env").toString())
