@@ -65,7 +65,8 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
     StackSpec spec =
         new StackSpec(
             stack,
-            new Services(project, networks).read(),
+            EarlierConversion.addTo(
+                new Services(project, networks).read(), project, body.path("compose")),
             networks.used(),
             Payloads.declared(project, "secrets", body.path("secrets")),
             Payloads.declared(project, "configs", body.path("configs")),

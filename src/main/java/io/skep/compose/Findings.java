@@ -38,6 +38,11 @@ final class Findings {
     return Stream.concat(lines(warnings).stream(), lines(notes).stream()).toList();
   }
 
+  /** Whether a key below this path is refused. */
+  boolean refusesBelow(String path) {
+    return problems.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
+  }
+
   Set<String> harmless() {
     return Set.copyOf(lines(notes));
   }

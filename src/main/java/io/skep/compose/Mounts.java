@@ -151,11 +151,11 @@ final class Mounts {
   }
 
   private @Nullable BindOptions bindOptions(Value volume, Value bind) {
-    // Compose 5 leaves the key out if it is true. A directory in place of a socket would block
-    // that.
+    // Compose creates a missing source unless the key is false; Skep 0.4.0 also needed a section
+    // "bind". A socket is never created, as a directory in its place would block its server.
     Value creates = bind.get("create_host_path");
     boolean isCreated =
-        (creates.isSet() ? creates.flag() : bind.isSet())
+        (creates.isSet() ? creates.flag() : bind.isSet() || project.hasNewRules())
             && project.format() == FileFormat.COMPOSE
             && !volume.get("source").text().endsWith(".sock");
     String propagation = bind.get("propagation").textOrNull();

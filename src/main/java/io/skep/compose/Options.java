@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.Feature;
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.ContainerOption;
 import java.util.EnumMap;
@@ -89,7 +90,8 @@ final class Options {
                 + port.get("protocol").textOr("tcp").toLowerCase(Locale.ROOT));
       }
     }
-    if (ports.size() > MOST_EXPOSED || !project.deployed().swarm().hasOptions()) {
+    if (ports.size() > MOST_EXPOSED
+        || !project.deployed().swarm().features().test(Feature.CONTAINER_OPTIONS)) {
       list.ignoreHarmless("services in a network reach all ports of each other");
     } else {
       put(ContainerOption.EXPOSE, list, String.join(",", ports));

@@ -1,12 +1,28 @@
 package io.skep.compose;
 
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.StackSpec;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A model, and the stack that it is read for. */
-record Project(String stack, Value model, FileFormat format, DeployedStack deployed) {
+record Project(String stack, Value model, FileFormat format, DeployedStack deployed, Rules rules) {
+  Project(String stack, Value model, FileFormat format, DeployedStack deployed) {
+    this(stack, model, format, deployed, Rules.of(deployed.swarm()));
+  }
+
+  /** Whether this is a Compose file, and gets what has changed since Skep 0.4.0. */
+  boolean hasNewRules() {
+    return isCompose() && rules == Rules.OF_0_5;
+  }
+
+  /** Returns the spec that a service of the model has in the swarm. */
+  Optional<ServiceSpec> present(Value service) {
+    return Optional.ofNullable(deployed.services().get(service(service.key())));
+  }
+
   String scoped(String key) {
     return stack + "_" + key;
   }

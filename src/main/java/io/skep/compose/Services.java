@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Global;
 import io.skep.model.spec.GlobalJob;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Converts the services of a model. */
@@ -47,7 +49,7 @@ final class Services {
     Dependencies dependencies = new Dependencies(project);
     List<StackService> read =
         services.entries().stream()
-            .map(each -> new StackService(spec(each, dependencies), dependencies.of(each)))
+            .map(each -> new StackService(spec(each, dependencies), dependencies.of(each), null))
             .toList();
     mounts.skipUnused();
     return read;
@@ -62,6 +64,11 @@ final class Services {
     labels.put(StackSpec.IMAGE, image(service));
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.word());
+    }
+    if (project.hasNewRules()) {
+      labels.put(ComposeService.RULES_LABEL, Rules.LABEL_VALUE);
+      Optional.ofNullable(service.get("container_name").textOrNull())
+          .ifPresent(name -> labels.put(ComposeService.CONTAINER_NAME_LABEL, name));
     }
     List<PortConfig> published =
         networks.publishes(service) ? ports.read(service.get("ports"), labels) : List.of();

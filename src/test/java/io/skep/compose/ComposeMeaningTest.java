@@ -48,6 +48,7 @@ final class ComposeMeaningTest {
       entrypoint: [] | io.skep.option.entrypoint | none
       mem_limit: 1k, memswap_limit: 3k | SwapBytes | 2048
       container_name: site | Aliases | [web, site]
+      container_name: site | io.skep.compose.container-name | site
       environment: {A: 'b.{{ .Extension }}'} | Env | ['A=b.{{"{{"}} .Extension }}']
       deploy: {replicas: 2}, hostname: '{{.Task.Slot}}' | Hostname | '{{.Task.Slot}}'
       init: true | io.skep.compose.service | web
@@ -242,7 +243,7 @@ final class ComposeMeaningTest {
     return new DeployedStack(
         stack.services(),
         stack.formats(),
-        new SwarmFacts(true, true, _ -> false, List.of("a", "b"), hostOf));
+        new SwarmFacts(_ -> true, _ -> true, _ -> false, List.of("a", "b"), hostOf));
   }
 
   private static JsonNode service(ComposeStack stack, int index) {

@@ -100,6 +100,7 @@ final class ComposeStackTest {
     String keys = "restart: always, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
     assertThat(Models.changes(web(keys.formatted(bind)))).isEmpty();
     assertThat(firstMount(web(keys.formatted(bind))).bindOptions().createMountpoint()).isTrue();
+    assertThat(firstMount(web(keys.formatted("null"))).bindOptions().createMountpoint()).isTrue();
     assertThat(firstMount(web(keys.formatted("{create_host_path: false}"))).bindOptions()).isNull();
     assertThat(firstMount(web(keys.formatted(bind).replace("/db", "/db.sock"))).bindOptions())
         .isNull();

@@ -4,8 +4,6 @@ import io.skep.compose.DeployedStack;
 import io.skep.compose.SwarmFacts;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.Node;
-import io.skep.model.Default;
-import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeDescription;
@@ -51,8 +49,8 @@ final class DeployedStacks {
             .map(id -> Objects.requireNonNullElse(all.get(id).orElseThrow().spec().format(), ""))
             .toList(),
         new SwarmFacts(
-            view.allows(Feature.CONTAINER_OPTIONS),
-            view.has(Default.COMPOSE_READING),
+            view::allows,
+            view::has,
             name -> Endpoints.idOf(name, view.shared()) != null,
             hosts(view, origin),
             hostsOf(view, services.keySet())));

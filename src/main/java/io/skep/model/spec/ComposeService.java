@@ -24,6 +24,9 @@ public final class ComposeService {
   /** The container label with the result of {@link #containerName}. */
   public static final String NAME_LABEL = "io.skep.compose.name";
 
+  /** The service label of a Compose file that names the release whose rules have converted it. */
+  public static final String RULES_LABEL = "io.skep.compose.rules";
+
   private ComposeService() {}
 
   /**

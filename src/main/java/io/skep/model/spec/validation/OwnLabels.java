@@ -67,6 +67,7 @@ public final class OwnLabels {
                   MEMORY,
                   AnonymousVolumes.LABEL,
                   ComposeService.CONTAINER_NAME_LABEL,
+                  ComposeService.RULES_LABEL,
                   DataHosts.LABEL,
                   DataPolicy.SHARE_LABEL,
                   RestartLabel.LABEL,

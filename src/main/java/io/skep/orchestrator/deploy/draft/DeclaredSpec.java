@@ -108,6 +108,12 @@ final class DeclaredSpec {
         : spec;
   }
 
+  /** Whether two specs differ at most in what replaces no task, such as the number of replicas. */
+  static boolean hasSameTasks(ServiceSpec one, ServiceSpec other) {
+    return task(one).equals(task(other))
+        && Objects.equals(one.endpointSpec(), other.endpointSpec());
+  }
+
   private static ServiceSpec withPlatforms(ServiceSpec spec, @Nullable List<Platform> platforms) {
     Placement was = placement(spec);
     return platforms == null || platforms.isEmpty() || was.platforms() != null

@@ -238,20 +238,7 @@ public final class StackDraft {
                       ? ", by its mode or by a service that awaits its completion"
                       : ""));
     }
-    ServiceSpec sent =
-        DeclaredSpec.linked(
-            options
-                .keptImages()
-                .completed(
-                    service.spec(),
-                    present == null ? null : present.spec(),
-                    options,
-                    view.allows(Feature.CONTAINER_OPTIONS),
-                    warnings::add),
-            payloads::named,
-            missing ->
-                problem.accept(
-                    missing + " not found (expected: an existing one, as it is external)"));
+    ServiceSpec sent = completed(declared(service, id, present), present, warnings::add, problem);
     DeclaredSpec.relativeTargets(sent)
         .forEach(
             target -> problem.accept("mount target: " + target + " (expected: an absolute path)"));
@@ -288,6 +275,48 @@ public final class StackDraft {
                         isStuck(id, present)
                             ? tools.past().fallback(view, id, present).orElse(null)
                             : null));
+  }
+
+  /**
+   * Returns the spec that Skep 0.4.0 makes of a service's keys if the service keeps its tasks with
+   * it, and else that of this release. So the upgrade is no reason to update a service.
+   */
+  private ServiceSpec declared(
+      StackService service, @Nullable ServiceId id, @Nullable Service present) {
+    ServiceSpec earlier = service.earlier();
+    if (earlier == null || present == null) {
+      return service.spec();
+    }
+    return tools
+        .check()
+        .checked(view, completed(earlier, present, _ -> {}, _ -> {}), id, _ -> {})
+        .map(spec -> DeclaredSpec.inOrderOf(present.spec(), spec))
+        .map(
+            spec ->
+                AutomatedSpecs.updated(present, new UpdateService(spec, present.revision(), null)))
+        .filter(spec -> DeclaredSpec.hasSameTasks(present.spec(), spec))
+        .map(_ -> earlier)
+        .orElse(service.spec());
+  }
+
+  /** Adds the image and the IDs of secrets and configs. */
+  private ServiceSpec completed(
+      ServiceSpec declared,
+      @Nullable Service present,
+      Consumer<String> warning,
+      Consumer<String> problem) {
+    return DeclaredSpec.linked(
+        options
+            .keptImages()
+            .completed(
+                declared,
+                present == null ? null : present.spec(),
+                options,
+                view.allows(Feature.CONTAINER_OPTIONS),
+                warning),
+        payloads::named,
+        missing ->
+            problem.accept(missing + " not found (expected: an existing one, as it is external)"));
   }
 
   /**

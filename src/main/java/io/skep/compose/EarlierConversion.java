@@ -1,0 +1,59 @@
+package io.skep.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.StackService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Converts a model once more, for the deployed services that {@link Rules#OF_0_4} have made. */
+final class EarlierConversion {
+  private EarlierConversion() {}
+
+  /**
+   * Returns the services with {@link StackService#earlier}. One with a key that 0.4.0 refuses gets
+   * none, as it must have been edited since.
+   */
+  static List<StackService> addTo(List<StackService> services, Project project, JsonNode model) {
+    List<Value> declared = project.model().get("services").entries();
+    if (!project.hasNewRules() || declared.stream().noneMatch(each -> applies(project, each))) {
+      return services;
+    }
+    Findings findings = new Findings();
+    Project old =
+        new Project(
+            project.stack(),
+            new Value(model, findings),
+            project.format(),
+            project.deployed(),
+            Rules.OF_0_4);
+    List<StackService> converted = new Services(old, new Networks(old)).read();
+    old.model()
+        .get("services")
+        .forEachUnread((key, known) -> UnsupportedKeys.report(old, key, known));
+    List<StackService> all = new ArrayList<>(services);
+    for (int i = 0; i < all.size(); i++) {
+      Value service = declared.get(i);
+      if (applies(project, service) && !findings.refusesBelow("services." + service.key())) {
+        ServiceSpec spec = all.get(i).spec();
+        ServiceSpec earlier = converted.get(i).spec();
+        all.set(i, new StackService(spec, all.get(i).dependencies(), earlier));
+        if (!Objects.equals(spec.taskTemplate(), earlier.taskTemplate())
+            || !Objects.equals(spec.endpointSpec(), earlier.endpointSpec())) {
+          service.note("keeps what Skep 0.4.0 made of its keys, until a change replaces its tasks");
+        }
+      }
+    }
+    return all;
+  }
+
+  private static boolean applies(Project project, Value service) {
+    return project
+        .present(service)
+        .filter(ComposeService::isOfComposeFile)
+        .filter(spec -> Rules.of(spec) == Rules.OF_0_4)
+        .isPresent();
+  }
+}
