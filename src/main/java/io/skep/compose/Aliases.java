@@ -76,7 +76,7 @@ final class Aliases {
   private static void external(Value link) {
     String[] parts = link.text().split(":", 2);
     if (parts.length > 1 && !parts[1].equals(parts[0])) {
-      link.refuse("no alias; give that container a network alias, or use its name");
+      link.refuse("no alias", KnownDifference.EXTERNAL_ALIAS);
     }
   }
 

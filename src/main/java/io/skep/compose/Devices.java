@@ -28,7 +28,7 @@ final class Devices {
       } else {
         request.refuse(
             "a request for a device driver",
-            "driver: cdi, with device_ids such as nvidia.com/gpu=all");
+            "a CDI device; " + KnownDifference.DEVICE_DRIVER.text());
       }
     }
     if (!devices.isEmpty()) {

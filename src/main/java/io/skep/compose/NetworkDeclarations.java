@@ -97,7 +97,13 @@ final class NetworkDeclarations {
 
   private NetworkRequest request(Value network) {
     if (network.get("enable_ipv4").isSet() && !network.get("enable_ipv4").flag()) {
-      network.get("enable_ipv4").refuse("true; an overlay network always has IPv4");
+      network.get("enable_ipv4").refuse("true", KnownDifference.NO_IPV4);
+    }
+    if (project.isCompose()) {
+      network.get("ipam").get("config").items().stream()
+          .map(pool -> pool.get("gateway"))
+          .filter(Value::isSet)
+          .forEach(gateway -> gateway.report(KnownDifference.GATEWAY));
     }
     return new NetworkRequest(
         project.network(network),
@@ -124,8 +130,7 @@ final class NetworkDeclarations {
       return "overlay";
     }
     if (driver.text().matches("macvlan|ipvlan|host|null|none")) {
-      driver.refuse(
-          "overlay; create the network with docker network create, and declare it as external");
+      driver.refuse("overlay", KnownDifference.HOST_DRIVER);
     }
     return driver.textOr("overlay");
   }
@@ -138,11 +143,10 @@ final class NetworkDeclarations {
         kept.remove(option.key());
         String setting = option.key().substring(OF_BRIDGE.length()) + "=" + option.text();
         if (setting.startsWith("name=")) {
-          option.ignore("the host has no device for an overlay network, so its rules do not match");
+          option.report(KnownDifference.BRIDGE_NAME);
         } else if (!setting.matches(
             "enable_(icc|ip_masquerade)=(true|1)|host_binding_ipv4=0.0.0.0|default_bridge=false")) {
-          option.refuse(
-              "no such option; create the bridge with docker network create, and declare it as external");
+          option.refuse("no such option", KnownDifference.BRIDGE_OPTION);
         }
       }
     }

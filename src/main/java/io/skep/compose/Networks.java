@@ -42,10 +42,23 @@ final class Networks {
       requireNoNetworks(service, mode);
       return List.of(new NetworkAttachment("host", null, null));
     }
+    if (project.isCompose() && leavesByGateway(service)) {
+      HostWarnings.ofDefaultRoute(service);
+    }
     return joined(service).stream()
         .flatMap(network -> attachment(service, network, options))
         .sorted(Comparator.comparing(NetworkAttachment::target))
         .toList();
+  }
+
+  /** Whether the service reaches the outside through its node's gateway network. */
+  private boolean leavesByGateway(Value service) {
+    return joined(service).stream().noneMatch(each -> isLocal(each.key())) && !isClosedIn(service);
+  }
+
+  private boolean isClosedIn(Value service) {
+    return joined(service).stream()
+        .allMatch(each -> declared.get(each.key()).get("internal").flag());
   }
 
   /** Whether the service runs in the stack's networks already, whatever its file says. */
@@ -58,6 +71,9 @@ final class Networks {
   private List<NetworkAttachment> inMode(Value service, Value mode, Options options) {
     requireNoNetworks(service, mode);
     String name = mode.text().equals("default") ? "bridge" : mode.text();
+    if (name.equals("host")) {
+      HostWarnings.ofHostNetwork(service);
+    }
     if (name.equals("none")) {
       options.put(ContainerOption.NETWORK, mode, name);
     } else if (name.contains(":")) {
@@ -122,6 +138,7 @@ final class Networks {
       address.refuse("no fixed address for a service with several tasks at a time");
     }
     options.add(ContainerOption.IP, address, address.text());
+    address.report(KnownDifference.FIXED_ADDRESS);
     declarations.reserve(network.key(), service.key(), address);
     if (!network.get("ipv6_address").text().isEmpty()) {
       declarations.requireMatch(network.key(), address, network.get("ipv6_address"));
@@ -164,10 +181,7 @@ final class Networks {
       ports.ignoreHarmless("Compose publishes no ports with this network_mode");
       return false;
     }
-    if (mode.isEmpty()
-        && project.hasComposeRules(service)
-        && joined(service).stream()
-            .allMatch(each -> declared.get(each.key()).get("internal").flag())) {
+    if (mode.isEmpty() && project.hasComposeRules(service) && isClosedIn(service)) {
       ports.ignore("Compose publishes no ports of a service that has only internal networks");
       return false;
     }

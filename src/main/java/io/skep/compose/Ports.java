@@ -112,7 +112,8 @@ final class Ports {
             list.warn("::1 is ignored: only ports in host mode can have this address");
           }
           if ("ingress".equals(port.publishMode()) && wanted.remove("::1")) {
-            list.refuse("::1", "127.0.0.1, or mode: host, as the routing mesh cannot have ::1");
+            list.refuse(
+                "::1", "an address of the routing mesh; " + KnownDifference.LOOPBACK_V6.text());
           }
           if (wanted.isEmpty()) {
             return;

@@ -51,8 +51,8 @@ final class Security {
           others.put(ContainerOption.SYSTEMPATHS, item, "unconfined");
         } else {
           item.refuse(
-              "no-new-privileges, label, apparmor, or unconfined seccomp or systempaths;"
-                  + " set another seccomp profile in the engine's daemon.json");
+              "no-new-privileges, label, apparmor, or unconfined seccomp or systempaths",
+              KnownDifference.SECCOMP);
         }
       }
     }
@@ -81,7 +81,7 @@ final class Security {
   }
 
   private static @Nullable CredentialSpec credentials(Value spec) {
-    spec.get("config").ignoreHarmless("it applies only to Windows containers");
+    spec.get("config").report(KnownDifference.WINDOWS);
     String file = spec.get("file").text();
     String registry = spec.get("registry").text();
     return file.isEmpty() && registry.isEmpty() ? null : new CredentialSpec("", file, registry);

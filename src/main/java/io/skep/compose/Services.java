@@ -108,7 +108,7 @@ final class Services {
     Value images = project.model().get("x-skep-images");
     images.skip();
     if (!images.has("node")) {
-      build.ignore("without --build, the existing image is used");
+      build.report(KnownDifference.BUILD);
     }
     return service.get("image").required("a name for the image of build; --build gives it one");
   }

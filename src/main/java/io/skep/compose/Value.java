@@ -220,6 +220,22 @@ final class Value {
     findings.refuse(path, found + " (expected: " + expected + ")");
   }
 
+  /** Refuses this value for a known reason, with its remedy. */
+  void refuse(String expected, KnownDifference reason) {
+    refuse(expected + "; " + reason.text());
+  }
+
+  /** Tells the plan that this value causes a known difference. */
+  void report(KnownDifference difference) {
+    switch (difference.verdict()) {
+      case REFUSED -> refuse("no " + key(), difference);
+      case IGNORED -> ignore(difference.text());
+      case HARMLESS -> ignoreHarmless(difference.text());
+      case WARNED -> warn(difference.text());
+      case SILENT -> skip();
+    }
+  }
+
   /** Warns of a change in behaviour. Plans group equal texts, so leave the path out of it. */
   void warn(String text) {
     findings.warn(path, text);

@@ -14,6 +14,8 @@ import io.skep.model.stack.Dependency;
 import io.skep.model.stack.Dependency.Condition;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +37,7 @@ final class ComposeMeaningTest {
       quoteCharacter = '`',
       textBlock =
           """
-      privileged: true | io.skep.option.privileged | 'true'
+      privileged: true, network_mode: host | io.skep.option.privileged | 'true'
       network_mode: none | io.skep.option.network | none
       network_mode: bridge | Networks | [{Target: bridge}]
       network_mode: host, ports: [{target: 80}] | EndpointSpec | {}
@@ -76,6 +78,31 @@ final class ComposeMeaningTest {
       """)
   void refusesWithTheRemedy(String keys, String remedy) {
     assertThatThrownBy(() -> read(web(keys))).hasMessageContaining(remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      networks: {default: {ipv4_address: 10.1.0.2}} | ipam: {config: [{subnet: 10.1.0.0/24}]} | FIXED_ADDRESS
+      init: true | ipam: {config: [{subnet: 10.1.0.0/24, gateway: 10.1.0.1}]} | GATEWAY
+      network_mode: host, volumes: [{type: bind, source: /run/docker.sock, target: /s}] | name: n | HOST_PROXY
+      cap_add: [net_admin] | name: n | DEFAULT_ROUTE
+      privileged: true | name: n | DEFAULT_ROUTE
+      privileged: true | internal: true |
+      privileged: true, networks: {default: {ipv4_address: 10.1.0.2}} | external: true |
+      cap_add: [SYS_TIME] | name: n |
+      """)
+  void warnsOfWhatNeedsABridge(String keys, String network, @Nullable KnownDifference expected) {
+    String model =
+        "{services: {web: {image: a, restart: always, %s}}, networks: {default: {%s}}}"
+            .formatted(keys, network);
+    assertThat(changes(read(model, "", in(DeployedStack.NONE, Map.of()))))
+        .filteredOn(line -> !line.contains("needs one host"))
+        .map(line -> line.split(": ", 2)[1])
+        .isEqualTo(Stream.ofNullable(expected).map(KnownDifference::text).toList());
   }
 
   @ParameterizedTest
