@@ -1,5 +1,6 @@
 package io.skep.compose;
 
+import io.skep.model.display.PlainText;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.ClusterOptions;
@@ -170,24 +171,28 @@ final class Mounts {
             "readonly".equals(recursive));
   }
 
-  private static Mount tmpfs(Value item) {
+  private Mount tmpfs(Value item) {
     String[] parts = item.required("a path in the container").split(":", 2);
     List<String> options = parts.length > 1 ? List.of(parts[1].split(",")) : List.of();
     long size = 0;
     long mode = 0;
+    List<List<String>> kept = new ArrayList<>();
+    if (options.contains("exec")) {
+      kept.add(List.of("exec"));
+    }
     for (String option : options) {
       if (option.startsWith("size=")) {
         size = item.bytes(option.substring("size=".length()));
       } else if (option.startsWith("mode=")) {
         mode = item.mode(option.substring("mode=".length()));
+      } else if (project.hasNewRules() && TmpfsOptions.isFurther(option)) {
+        kept.add(List.of(option.split("=", 2)));
       } else if (!option.matches("|r[ow]|exec|noexec|nosuid|nodev")) {
-        item.warn(option + " is ignored: a task's tmpfs has only size, mode, ro and exec");
+        item.warn(PlainText.quoted(option) + ": " + KnownDifference.TMPFS_OPTION.text());
       }
     }
     return tmpfs(
-        parts[0],
-        options.contains("ro"),
-        new TmpfsOptions(size, mode, options.contains("exec") ? List.of(List.of("exec")) : null));
+        parts[0], options.contains("ro"), new TmpfsOptions(size, mode, Omitted.ifEmpty(kept)));
   }
 
   private static Mount tmpfs(String target, boolean readOnly, TmpfsOptions options) {

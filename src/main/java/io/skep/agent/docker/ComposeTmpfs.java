@@ -4,11 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.container.TmpfsOptions;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gives a service of Compose its tmpfs mounts as Compose does. The engine would pass those in
- * {@code Mounts} on to a container with {@code volumes_from}, which then cannot start.
+ * {@code Mounts} on to a container with {@code volumes_from}, which then cannot start. Any other
+ * service gets them so if they have an option that {@code Mounts} cannot express.
  */
 final class ComposeTmpfs {
   private ComposeTmpfs() {}
@@ -16,16 +21,18 @@ final class ComposeTmpfs {
   /** Rewrites the mounts in the body of {@code POST /containers/create}. */
   static void rewrite(ObjectNode body) {
     ObjectNode host = body.withObjectProperty("HostConfig");
-    if (body.path("Labels").has(ComposeService.LABEL)
-        && host.get("Mounts") instanceof ArrayNode mounts) {
+    boolean isOfCompose = body.path("Labels").has(ComposeService.LABEL);
+    Predicate<JsonNode> isMoved =
+        mount -> isTmpfs(mount) && (isOfCompose || given(mount).anyMatch(TmpfsOptions::isFurther));
+    if (host.get("Mounts") instanceof ArrayNode mounts) {
       mounts
           .valueStream()
-          .filter(ComposeTmpfs::isTmpfs)
+          .filter(isMoved)
           .forEach(
               mount ->
                   host.withObjectProperty("Tmpfs")
                       .put(mount.path("Target").asText(), options(mount)));
-      mounts.removeIf(ComposeTmpfs::isTmpfs);
+      mounts.removeIf(isMoved);
     }
   }
 
@@ -43,9 +50,17 @@ final class ComposeTmpfs {
     if (given.path("Mode").asLong() > 0) {
       options.add("mode=" + Long.toOctalString(given.path("Mode").asLong()));
     }
-    if (given.path("Options").valueStream().anyMatch(it -> it.path(0).asText().equals("exec"))) {
-      options.add("exec");
-    }
+    given(mount)
+        .filter(it -> it.equals("exec") || TmpfsOptions.isFurther(it))
+        .forEach(options::add);
     return options.toString();
+  }
+
+  /** Returns the options of a mount as {@code NAME} or {@code NAME=VALUE}. */
+  private static Stream<String> given(JsonNode mount) {
+    return mount
+        .at("/TmpfsOptions/Options")
+        .valueStream()
+        .map(it -> it.valueStream().map(JsonNode::asText).collect(Collectors.joining("=")));
   }
 }

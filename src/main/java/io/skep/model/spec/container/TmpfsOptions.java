@@ -4,12 +4,23 @@ import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a tmpfs mount; size in bytes, mode as Unix permission bits. */
 @DockerJson
 public record TmpfsOptions(
     @OmitZero long sizeBytes, @OmitZero long mode, @Nullable List<List<String>> options) {
+  private static final Pattern FURTHER =
+      Pattern.compile(
+          "[ug]id=\\d{1,10}|nr_(inodes|blocks)=\\d{1,19}[kmgKMG]?|suid|dev|a?sync|dirsync"
+              + "|(no)?(atime|diratime|relatime|strictatime)");
+
+  /** Whether an option such as {@code uid=1000} is one beyond Swarm's that nodes pass on. */
+  public static boolean isFurther(String option) {
+    return FURTHER.matcher(option).matches();
+  }
+
   /** Copies its collections. */
   public TmpfsOptions {
     options = Immutable.list(options);
