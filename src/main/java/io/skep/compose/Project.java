@@ -49,6 +49,14 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
             || FormatSigns.areAboutData(deploy.get("labels").mapping().keySet()));
   }
 
+  /** Whether a service is written with a swarm in mind. */
+  boolean isForSwarm(Value service) {
+    Value deploy = service.get("deploy");
+    return !hasComposeRules(service)
+        || deploy.get("replicas").isSet()
+        || !deploy.get("placement").isBlank();
+  }
+
   /** Returns the full name of a network, volume, secret or config. */
   String name(Value declared) {
     Value name = declared.get("name");

@@ -1,10 +1,14 @@
 package io.skep.compose;
 
+import io.skep.model.Default;
+import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PlacementPreference;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SpreadOver;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.node.DiscreteResource;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.Platform;
@@ -20,18 +24,43 @@ final class Scheduling {
 
   private Scheduling() {}
 
-  static ResourceRequirements resources(Project project, Value service) {
+  static ResourceRequirements resources(Project project, Value service, Options options) {
     Value resources = service.get("deploy").get("resources");
     ResourceLimits limits = limits(service, resources.get("limits"));
+    Resources reserved = reservations(service, resources.get("reservations"));
+    if (reserved != null && !isScheduledByReservations(project, service)) {
+      if (reserved.memoryBytes() > 0) {
+        options.put(ContainerOption.MEMORY_RESERVATION, service, "" + reserved.memoryBytes());
+      }
+      List<GenericResource> generic = reserved.genericResources();
+      reserved = generic == null ? null : new Resources(0, 0, generic);
+    }
     return new ResourceRequirements(
         limits,
-        reservations(service, resources.get("reservations")),
+        reserved,
         project.isCompose()
             ? swap(service.get("memswap_limit"), limits == null ? 0 : limits.memoryBytes())
             : null,
         project.isCompose()
             ? service.get("mem_swappiness").ifSet(value -> value.number(0, 100))
             : null);
+  }
+
+  /**
+   * Whether reservations set CPUs and memory aside on a node. Compose sets nothing aside, so its
+   * files may ask for more than a host has. A deployed service that has them set aside keeps that.
+   */
+  private static boolean isScheduledByReservations(Project project, Value service) {
+    return !project.hasNewRules()
+        || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
+        || project.isForSwarm(service)
+        || project
+            .present(service)
+            .map(ServiceSpec::taskTemplate)
+            .map(TaskSpec::resources)
+            .map(ResourceRequirements::reservations)
+            .filter(reserved -> reserved.nanoCpus() > 0 || reserved.memoryBytes() > 0)
+            .isPresent();
   }
 
   /** Compose limits the sum of memory and swap, and a spec the swap alone. */

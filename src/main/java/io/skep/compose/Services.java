@@ -8,6 +8,7 @@ import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -74,12 +75,13 @@ final class Services {
         networks.publishes(service) ? ports.read(service.get("ports"), labels) : List.of();
     Options options = new Options();
     List<NetworkAttachment> attachments = networks.attachments(service, options);
+    ResourceRequirements resources = Scheduling.resources(project, service, options);
     TaskSpec task =
         new TaskSpec(
             Containers.read(project, service, mounts.read(service), options),
             null,
             null,
-            Scheduling.resources(project, service),
+            resources,
             Restarts.read(project, service, dependencies),
             Scheduling.placement(service, oneHost.constraints(service)),
             Omitted.ifEmpty(attachments),

@@ -20,7 +20,7 @@ record Templates(Project project, Value service) {
       return text;
     }
     boolean ofSwarm = FormatSigns.hasSwarmTemplate(text);
-    if (!project.isCompose() || (ofSwarm && hasTasks())) {
+    if (!project.isCompose() || (ofSwarm && project.isForSwarm(service))) {
       if (!ofSwarm && !text.contains(ESCAPE)) {
         origin.warn(
             "{{ begins a template of Swarm; to keep it, write %s or use --read-as compose"
@@ -32,14 +32,6 @@ record Templates(Project project, Value service) {
       origin.warn("the template stays text, as under Compose; --read-as stack expands it");
     }
     return text.replace("{{", ESCAPE);
-  }
-
-  /** Whether the service is written with a swarm in mind. */
-  private boolean hasTasks() {
-    Value deploy = service.get("deploy");
-    return !project.hasComposeRules(service)
-        || deploy.get("replicas").isSet()
-        || !deploy.get("placement").isBlank();
   }
 
   Mount mount(Mount mount) {

@@ -65,6 +65,11 @@ public enum Default {
       "the first run of a scheduled job that skep deploy has changed",
       "is not watched",
       "fails the deployment if it fails within its monitoring time"),
+  COMPOSE_RESERVATIONS(
+      5,
+      "a new reservation in a Compose file, without deploy.replicas or deploy.placement",
+      "sets CPUs and memory aside on a node",
+      "is only a soft limit of memory, as under Compose"),
   UNKNOWN_FIELDS(
       5,
       "a field of a service that Skep does not know",

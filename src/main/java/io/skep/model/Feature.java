@@ -85,6 +85,7 @@ public enum Feature {
   STOPPED_SERVICES(5, "stopping, starting or restarting a service"),
   /** An earlier leader would ignore it. */
   DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
+  MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
   /** An earlier manager would convert the files back, and an earlier node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),
   /** An earlier node would take the container for that of its first task, and remove it. */

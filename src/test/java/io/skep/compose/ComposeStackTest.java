@@ -37,12 +37,15 @@ final class ComposeStackTest {
           """
       mem_limit: 1.5k, cpus: 0.35 | Limits | {NanoCPUs: 350000000, MemoryBytes: 1536}
       cpu_quota: 50000, pids_limit: 9 | Limits | {NanoCPUs: 500000000, Pids: 9}
-      mem_reservation: '1024' | Reservations | {MemoryBytes: 1024}
+      mem_reservation: '1024' | io.skep.option.memory-reservation | '1024'
+      deploy: {resources: {reservations: {cpus: 64}}} | Resources | {}
+      mem_reservation: '1024', deploy: {replicas: 2} | Reservations | {MemoryBytes: 1024}
       scale: 3 | Replicated | {Replicas: 3}
       platform: linux/arm64/v8 | Platforms | [{Architecture: arm64, OS: linux}]
       dns_opt: [use-vc] | DNSConfig | {Options: [use-vc]}
       shm_size: 1kb | TmpfsOptions | {SizeBytes: 1024, Mode: 1023}
       scale: 1, tmpfs: ['/a:mode=700,exec'] | TmpfsOptions | {Mode: 448, Options: [[exec]]}
+      scale: 1, tmpfs: ['/a:uid=7,noatime'] | TmpfsOptions | {Options: [[uid, '7'], [noatime]]}
       scale: 1, restart: 'no' | RestartPolicy | {Condition: none}
       scale: 1, entrypoint: [], command: [a] | Command | [a]
       scale: 1, security_opt: [seccomp=unconfined] | Seccomp | {Mode: unconfined}

@@ -32,7 +32,7 @@ final class HostConfigJson {
   /**
    * The smallest memory reservation that the engine accepts, in bytes. Smaller ones are left out.
    */
-  private static final long LEAST_RESERVATION = 6L << 20;
+  private static final long MIN_RESERVATION = 6L << 20;
 
   private final ObjectNode json = EngineApi.JSON.createObjectNode();
 
@@ -70,6 +70,14 @@ final class HostConfigJson {
   static void dropUnreadableNameServers(ObjectNode host) {
     if (host.get("Dns") instanceof ArrayNode servers) {
       servers.removeIf(server -> !StrictAddresses.isScopedAddress(server.asText()));
+    }
+  }
+
+  /** Sets the soft limit of memory, unless the engine would refuse it beside the hard one. */
+  static void reserveMemory(ObjectNode host, long bytes) {
+    long limit = host.path("Memory").asLong();
+    if (bytes >= MIN_RESERVATION && (limit == 0 || bytes <= limit)) {
+      host.put("MemoryReservation", bytes);
     }
   }
 
@@ -146,10 +154,7 @@ final class HostConfigJson {
       positive("PidsLimit", limits.pids());
     }
     Resources reserved = resources.reservations();
-    long least = reserved == null ? 0 : reserved.memoryBytes();
-    if (least >= LEAST_RESERVATION && (memory == 0 || least <= memory)) {
-      json.put("MemoryReservation", least);
-    }
+    reserveMemory(json, reserved == null ? 0 : reserved.memoryBytes());
     Long swap = resources.swapBytes();
     if (swap != null && memory > 0) {
       json.put("MemorySwap", swap < 0 ? -1 : memory + swap);

@@ -56,6 +56,7 @@ final class OptionsJson {
               .forEach(host.putArray("VolumesFrom")::add);
       case CPU_SHARES -> host.put("CpuShares", Long.parseLong(value));
       case CPUSET_CPUS -> host.put("CpusetCpus", value);
+      case MEMORY_RESERVATION -> HostConfigJson.reserveMemory(host, Long.parseLong(value));
       case DOMAINNAME -> body.put("Domainname", value);
       case EXPOSE -> items.forEach(body.withObjectProperty("ExposedPorts")::putObject);
       case ENTRYPOINT -> {

@@ -32,10 +32,15 @@ final class OptionRules {
     if (wanted.isEmpty()) {
       return Optional.empty();
     }
-    if (!view.allows(Feature.CONTAINER_OPTIONS)) {
+    Optional<Feature> lacking =
+        wanted.keySet().stream()
+            .map(ContainerOption::feature)
+            .filter(feature -> !view.allows(feature))
+            .findFirst();
+    if (lacking.isPresent()) {
       return before != null && wanted.equals(ContainerOption.of(before.spec().taskTemplate()))
           ? Optional.empty()
-          : Optional.of(Feature.CONTAINER_OPTIONS.refusal());
+          : lacking.map(Feature::refusal);
     }
     return ContainerOption.fault(wanted)
         .or(() -> secondNetwork(wanted, spec))

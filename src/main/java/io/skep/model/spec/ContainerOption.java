@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import io.skep.model.Feature;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
@@ -51,6 +52,8 @@ public enum ContainerOption {
       "io.skep.option.cpuset-cpus",
       Syntax.list("\\d{1,4}(-\\d{1,4})?"),
       "processors such as 0-2,5"),
+  /** The engine's soft limit, without the reservation on a node that a spec's field also makes. */
+  MEMORY_RESERVATION("io.skep.option.memory-reservation", "\\d{1,18}", "a number of bytes"),
   DOMAINNAME("io.skep.option.domainname", "[\\w.-]{1,64}", "a domain of up to 64 characters"),
   EXPOSE("io.skep.option.expose", Syntax.list("\\d{1,5}/(tcp|udp|sctp)"), "ports such as 80/tcp"),
   /** See {@link PullPolicy}. */
@@ -100,6 +103,11 @@ public enum ContainerOption {
     return expected;
   }
 
+  /** Returns what a swarm must allow, so that all its nodes know the option. */
+  public Feature feature() {
+    return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
+  }
+
   /** Whether it can have this value. */
   public boolean takes(String value) {
     return value.length() <= LONGEST && syntax.matcher(value).matches();
@@ -108,7 +116,8 @@ public enum ContainerOption {
   /** Whether this value lets a container reach its host or another container. */
   public boolean reachesOut(String value) {
     return switch (this) {
-      case IP, CPU_SHARES, CPUSET_CPUS, DOMAINNAME, EXPOSE, PULL, ENTRYPOINT -> false;
+      case IP, CPU_SHARES, CPUSET_CPUS, MEMORY_RESERVATION, DOMAINNAME, EXPOSE, PULL, ENTRYPOINT ->
+          false;
       case NETWORK, IPC, CGROUPNS -> !value.matches("none|private|shareable");
       case PRIVILEGED,
           PID,

@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts a whole deployment: runs its planner on a copy of the view, with a {@link Forecast} for
@@ -99,7 +100,8 @@ public final class DeploymentForecast {
                           service,
                           waiting.size(),
                           waiting.getFirst().status().err(),
-                          missingDrivers(waiting.getFirst()),
+                          missingDrivers(waiting.getFirst())
+                              + remedy(waiting.getFirst().status().err()),
                           new LocalData(view)
                               .awaitedHome(waiting.getFirst())
                               .map(
@@ -127,6 +129,15 @@ public final class DeploymentForecast {
                                 .formatted(mount.source(), PlainText.quoted(driver)))
                     .stream())
         .collect(Collectors.joining());
+  }
+
+  /** Returns what to change in the files after a refusal in Swarm's words; empty if unknown. */
+  private static String remedy(@Nullable String refusal) {
+    String words = String.valueOf(refusal);
+    if (words.contains("insufficient resources")) {
+      return "; lower or remove its reservations";
+    }
+    return words.matches("(?s).*port .*already in use.*") ? "; publish another port" : "";
   }
 
   private boolean begin() {
@@ -189,7 +200,7 @@ public final class DeploymentForecast {
 
   private void note(DeploymentCommand command, Meta meta) {
     if (command instanceof FailDeployment fail) {
-      refusals.add(fail.failure().reason());
+      refusals.add(fail.failure().reason() + remedy(fail.failure().reason()));
       return;
     }
     if (command instanceof FinishStep(StepFinished step)) {
