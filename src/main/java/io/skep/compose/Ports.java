@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,14 +20,21 @@ import java.util.stream.IntStream;
 
 /** Converts the ports of a stack's services, and their addresses into service labels. */
 final class Ports {
-  private static final int LAST = 65_535;
+  static final int LAST = 65_535;
   private static final int MOST = 3 * LAST;
   private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?");
   private static final Set<String> ANYWHERE = Set.of("0.0.0.0", "::");
 
+  private final Project project;
+  private final PortClaims claims;
   private int count;
 
-  /** Counts the ports of a service without converting them. */
+  Ports(Project project, Networks networks) {
+    this.project = project;
+    this.claims = new PortClaims(project, networks);
+  }
+
+  /** Counts the ports of a service without converting them, and a range as all of its ports. */
   static long count(JsonNode service) {
     return service
         .path("ports")
@@ -43,12 +51,13 @@ final class Ports {
   }
 
   /** Returns the ports of a service, and adds the labels for their addresses. */
-  List<PortConfig> read(Value list, Map<String, String> labels) {
+  List<PortConfig> read(Value service, Map<String, String> labels) {
+    Value list = service.get("ports");
     PublishLabels own = PublishLabels.of(labels);
     Map<PortConfig, Set<String>> addresses = new LinkedHashMap<>();
     for (Value item : list.items()) {
       Set<String> address = address(item.get("host_ip"));
-      for (PortConfig port : expand(item)) {
+      for (PortConfig port : expand(service, item)) {
         boolean labelled = !own.scope(port).equals(PublishScope.ANY);
         if (labelled) {
           item.get("host_ip").ignore("a label " + PublishLabels.ADDRESS + " takes precedence");
@@ -62,7 +71,7 @@ final class Ports {
         .toList();
   }
 
-  private List<PortConfig> expand(Value item) {
+  private List<PortConfig> expand(Value service, Value item) {
     item.get("target").required("a port of the container");
     long target = item.get("target").number(1, LAST);
     String name = item.get("name").textOrNull();
@@ -76,6 +85,15 @@ final class Ports {
     if (first < 0 || last < first || last > LAST) {
       published.refuse("a port up to " + LAST + ", or a range such as 8000-8009");
       return List.of();
+    }
+    if (last > first && project.hasNewRules()) {
+      OptionalLong chosen = claims.choose(service, item, first, last);
+      if (chosen.isEmpty()) {
+        published.refuse("a range with a free port");
+        return List.of();
+      }
+      published.report(KnownDifference.PORT_RANGE);
+      return List.of(new PortConfig(name, protocol, target, chosen.getAsLong(), mode));
     }
     if (count + last - first >= MOST) {
       published.refuse("at most " + MOST + " ports in a stack");

@@ -29,11 +29,12 @@ final class Services {
   private final Networks networks;
   private final Mounts mounts;
   private final OneHost oneHost;
-  private final Ports ports = new Ports();
+  private final Ports ports;
 
   Services(Project project, Networks networks) {
     this.project = project;
     this.networks = networks;
+    this.ports = new Ports(project, networks);
     this.mounts = new Mounts(project);
     this.oneHost = new OneHost(project, networks);
   }
@@ -72,7 +73,7 @@ final class Services {
           .ifPresent(name -> labels.put(ComposeService.CONTAINER_NAME_LABEL, name));
     }
     List<PortConfig> published =
-        networks.publishes(service) ? ports.read(service.get("ports"), labels) : List.of();
+        networks.publishes(service) ? ports.read(service, labels) : List.of();
     Options options = new Options();
     List<NetworkAttachment> attachments = networks.attachments(service, options);
     ResourceRequirements resources = Scheduling.resources(project, service, options);

@@ -14,6 +14,7 @@ import io.skep.model.stack.Dependency;
 import io.skep.model.stack.Dependency.Condition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -176,6 +177,33 @@ final class ComposeMeaningTest {
   }
 
   @Test
+  void aRangeGivesOneFreePortAndKeepsIt() {
+    String model =
+        """
+        services:
+          a: {image: a, ports: [{target: 80, published: 6005-6015}]}
+          b: {image: a, ports: [{target: 80, published: 6005-6015}]}
+          c: {image: a, ports: [{target: 80, published: '6006'}]}
+        """;
+    ComposeStack first = read(model, "", in(DeployedStack.NONE, Map.of()));
+    assertThat(SpecJson.tree(first.spec()).findValuesAsText("PublishedPort"))
+        .containsExactly("6007", "6008", "6006");
+    assertThat(read(model, "", deployed(first)).spec()).isEqualTo(first.spec());
+    assertThat(service(read(model, "stack", DeployedStack.NONE), 0).findValues("PublishedPort"))
+        .hasSize(11);
+    assertThatThrownBy(() -> read(model.replace("6015", "6006")))
+        .hasMessageContaining("services.b.ports[0].published", "a range with a free port");
+  }
+
+  @Test
+  void aPortBelongsToOneServiceOnAllAddresses() {
+    String port = "{image: a, ports: [{target: 80, published: '80', host_ip: 127.0.0.%d}]}";
+    assertThatThrownBy(
+            () -> read("services: {a: %s, b: %s}".formatted(port.formatted(2), port.formatted(3))))
+        .hasMessageContaining(KnownDifference.SHARED_PORT.text());
+  }
+
+  @Test
   void linksAndDottedKeysAreNames() {
     String model =
         "services: {my.db: {image: a}, other: {image: a}, web: {image: a, links: ['my.db:%s']}}";
@@ -270,7 +298,7 @@ final class ComposeMeaningTest {
     return new DeployedStack(
         stack.services(),
         stack.formats(),
-        new SwarmFacts(_ -> true, _ -> true, _ -> false, List.of("a", "b"), hostOf));
+        new SwarmFacts(_ -> true, _ -> true, _ -> false, List.of("a", "b"), hostOf, Set.of(6005L)));
   }
 
   private static JsonNode service(ComposeStack stack, int index) {

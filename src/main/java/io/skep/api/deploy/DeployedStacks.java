@@ -5,6 +5,7 @@ import io.skep.compose.SwarmFacts;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
+import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.stack.StackSpec;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what a swarm has of a stack. */
@@ -53,7 +55,17 @@ final class DeployedStacks {
             view::has,
             name -> Endpoints.idOf(name, view.shared()) != null,
             hosts(view, origin),
-            hostsOf(view, services.keySet())));
+            hostsOf(view, services.keySet()),
+            portsBeside(view, services.keySet())));
+  }
+
+  private static Set<Long> portsBeside(SwarmView view, Set<String> services) {
+    return view.services().values().stream()
+        .map(each -> each.value().spec())
+        .filter(spec -> !services.contains(spec.name()))
+        .flatMap(spec -> Endpoints.ports(spec).stream())
+        .map(PortConfig::publishedPort)
+        .collect(Collectors.toSet());
   }
 
   /** Every manager must choose the same, so it cannot be the one that has got the request. */

@@ -1,0 +1,89 @@
+package io.skep.compose;
+
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+
+/**
+ * Knows which service of a Compose file has which published port, and chooses the port of a range.
+ * Compose takes one free port of a range, where a stack file publishes them all.
+ */
+final class PortClaims {
+  private record Port(long number, String protocol) {}
+
+  /** The service is given by its full name. */
+  private record Claim(String service, long target, boolean inHostMode) {}
+
+  private final Project project;
+  private final Map<Port, Claim> claims = new HashMap<>();
+
+  /** Enters the single ports of the model, and then those of the deployed services. */
+  PortClaims(Project project, Networks networks) {
+    this.project = project;
+    if (!project.hasNewRules()) {
+      return;
+    }
+    for (Value service : project.model().get("services").entries()) {
+      if (networks.publishes(service)) {
+        service.get("ports").items().forEach(item -> claimSingle(service, item));
+      }
+    }
+    project.deployed().services().forEach(this::claimDeployed);
+  }
+
+  private void claimSingle(Value service, Value item) {
+    Value published = item.get("published");
+    if (published.text().matches("[1-9]\\d{0,4}")) {
+      Claim own = claim(service, item);
+      Claim first = claims.computeIfAbsent(port(item, Long.parseLong(published.text())), _ -> own);
+      // Two services may have a port in host mode, on different nodes.
+      if (!first.service().equals(own.service()) && !(first.inHostMode() && own.inHostMode())) {
+        published.refuse("not that of " + first.service(), KnownDifference.SHARED_PORT);
+      }
+    }
+  }
+
+  private void claimDeployed(String service, ServiceSpec spec) {
+    for (PortConfig port :
+        Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports).orElse(List.of())) {
+      claims.putIfAbsent(
+          new Port(port.publishedPort(), String.valueOf(port.protocol())),
+          new Claim(service, port.targetPort(), "host".equals(port.publishMode())));
+    }
+  }
+
+  /** Returns the port of a range that the service has already, or else the first free one. */
+  OptionalLong choose(Value service, Value item, int first, int last) {
+    Claim own = claim(service, item);
+    OptionalLong chosen =
+        LongStream.concat(
+                LongStream.rangeClosed(first, last)
+                    .filter(number -> own.equals(claims.get(port(item, number)))),
+                LongStream.rangeClosed(first, last).filter(number -> isFree(port(item, number))))
+            .findFirst();
+    chosen.ifPresent(number -> claims.put(port(item, number), own));
+    return chosen;
+  }
+
+  private boolean isFree(Port port) {
+    return !claims.containsKey(port) && !project.deployed().swarm().ports().contains(port.number());
+  }
+
+  private Claim claim(Value service, Value item) {
+    return new Claim(
+        project.service(service.key()),
+        item.get("target").number(1, Ports.LAST),
+        item.get("mode").text().equalsIgnoreCase("host"));
+  }
+
+  private static Port port(Value item, long number) {
+    return new Port(number, item.get("protocol").textOr("tcp").toLowerCase(Locale.ROOT));
+  }
+}
