@@ -127,9 +127,9 @@ public enum KnownDifference {
       "that is empty, too large or a directory",
       "a swarm cannot store it, so it is mounted from the service's node"),
   LONG_NAME(
-      warned("services networks secrets configs"),
+      warned("services"),
       "with a full name above 63 characters",
-      "the name is cut, and ends with a digest");
+      "the name is cut and ends with a digest; in networks, the service has its key as a name");
 
   /** What the plan does about a difference. */
   public enum Verdict {

@@ -25,7 +25,7 @@ final class Payloads {
   static List<StackPayload> declared(Project project, String section, JsonNode contents) {
     Map<String, StackPayload> payloads = new TreeMap<>();
     for (Value declared : project.model().get(section).entries()) {
-      String name = project.name(declared);
+      String name = project.payload(declared);
       if (declared.get("external").flag()) {
         declared.forEachUnread((setting, _) -> setting.ignore("the object is external"));
         continue;
@@ -83,7 +83,7 @@ final class Payloads {
   }
 
   private static String name(Project project, String section, Value reference) {
-    return project.name(project.declared(section, reference.get("source").text(), reference));
+    return project.payload(project.declared(section, reference.get("source").text(), reference));
   }
 
   private static FileTarget file(Value reference, String impliedDirectory) {

@@ -1,6 +1,7 @@
 package io.skep.compose;
 
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.StackSpec;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 
 /** A model, and the stack that it is read for. */
 record Project(String stack, Value model, FileFormat format, DeployedStack deployed, Rules rules) {
+  private static final int MAX_PAYLOAD_NAME_LENGTH = 64;
+
   Project(String stack, Value model, FileFormat format, DeployedStack deployed) {
     this(stack, model, format, deployed, Rules.of(deployed.swarm()));
   }
@@ -27,9 +30,9 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return stack + "_" + key;
   }
 
-  /** Returns the full name of a service, which unlike its key cannot have a dot. */
+  /** Returns the full name of a service. */
   String service(String key) {
-    return scoped(isCompose() ? key.replace('.', '-') : key);
+    return isCompose() ? ComposeService.fullName(stack, key) : scoped(key);
   }
 
   boolean isCompose() {
@@ -68,16 +71,27 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /**
-   * Returns the full name of a network. One of the swarm cannot have a dot, but one of a host can.
+   * Returns the full name of a network. Unlike one of a host, one of the swarm has no dot and a
+   * limited length.
    */
   String network(Value declared) {
     String name = name(declared);
     String prefix = name.startsWith(scoped("")) ? scoped("") : "";
-    String dashed = prefix + name.substring(prefix.length()).replace('.', '-');
+    String dashed =
+        ComposeService.shortened(
+            prefix + name.substring(prefix.length()).replace('.', '-'),
+            ComposeService.MAX_NAME_LENGTH);
     return isCompose()
             && (!declared.get("external").flag() || deployed.swarm().hasNetwork().test(dashed))
         ? dashed
         : name;
+  }
+
+  /** Returns the full name of a secret or config. */
+  String payload(Value declared) {
+    return isCompose() && !declared.get("external").flag()
+        ? ComposeService.shortened(name(declared), MAX_PAYLOAD_NAME_LENGTH)
+        : name(declared);
   }
 
   /** Returns the declaration that a service refers to. */

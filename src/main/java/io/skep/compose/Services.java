@@ -61,6 +61,9 @@ final class Services {
     // Compose has applied these, and still prints them.
     service.get("profiles").skip();
     service.get("label_file").skip();
+    if (project.service(service.key()).length() < project.scoped(service.key()).length()) {
+      service.report(KnownDifference.LONG_NAME);
+    }
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
     labels.put(StackSpec.IMAGE, image(service));

@@ -10,8 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.json.SpecJson;
+import io.skep.model.spec.ComposeService;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.Dependency.Condition;
+import io.skep.model.stack.StackService;
+import io.skep.model.stack.StackSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -216,6 +220,30 @@ final class ComposeMeaningTest {
         .map(Dependency::service)
         .containsExactly("shop_my-db");
     assertThatThrownBy(() -> read(model.formatted("other"))).hasMessageContaining("also stand for");
+  }
+
+  @Test
+  void namesThatAreTooLongAreCutAndStayApart() {
+    String key = "x".repeat(70);
+    String model =
+        """
+        services:
+          KEY1: {image: a, secrets: [{source: KEY}]}
+          KEY2: {image: a, networks: {KEY: null}}
+        networks: {KEY: {}}
+        secrets: {KEY: {content: a}}
+        """;
+    StackSpec stack = read(model.replace("KEY", key)).spec();
+
+    assertThat(stack.services())
+        .map(StackService::name)
+        .doesNotHaveDuplicates()
+        .allMatch(name -> name.matches("shop_x{51}-[0-9a-f]{6}"));
+    assertThat(stack.networks().getLast().name()).hasSize(63);
+    assertThat(stack.secrets().getFirst().name()).hasSize(64);
+    ServiceSpec first = stack.services().getFirst().spec();
+    assertThat(ComposeService.key(first.name(), first.labels(), first.taskTemplate()))
+        .contains(key + "1");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.skep.model.spec;
 
+import io.skep.model.Sha256;
 import io.skep.model.spec.container.ContainerSpec;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,17 +29,37 @@ public final class ComposeService {
   /** The service label of a Compose file that names the release whose rules have converted it. */
   public static final String RULES_LABEL = "io.skep.compose.rules";
 
+  /** Of a service or network. */
+  public static final int MAX_NAME_LENGTH = 63;
+
+  private static final int DIGEST_BYTES = 3;
+
   private ComposeService() {}
+
+  /** Returns the full name of a service of a Compose file, which cannot have its key's dots. */
+  public static String fullName(String stack, String key) {
+    return shortened(stack + "_" + key.replace('.', '-'), MAX_NAME_LENGTH);
+  }
+
+  /** Cuts a name that is longer than a swarm allows, and ends it with a digest of the whole. */
+  public static String shortened(String name, int maxLength) {
+    if (name.length() <= maxLength) {
+      return name;
+    }
+    String digest = HexFormat.of().formatHex(Sha256.of(name), 0, DIGEST_BYTES);
+    return name.substring(0, maxLength - digest.length() - 1) + "-" + digest;
+  }
 
   /**
    * Returns the key that a service of a stack has in its files; empty for any other service. Only a
-   * container label has a key with a dot.
+   * container label has a key with a dot, or one that is too long for the name.
    */
   public static Optional<String> key(String service, Map<String, String> labels, TaskSpec task) {
     ContainerSpec container = task.containerSpec();
     String labelled = name(container == null ? null : container.labels());
     return Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL))
-        .filter(stack -> service.startsWith(stack + "_"))
+        .filter(
+            stack -> service.startsWith(stack + "_") || service.equals(fullName(stack, labelled)))
         .map(stack -> labelled.isEmpty() ? service.substring(stack.length() + 1) : labelled);
   }
 

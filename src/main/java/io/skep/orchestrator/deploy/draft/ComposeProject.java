@@ -8,6 +8,7 @@ import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.FoundContainer.Mounted;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.Dependency;
@@ -56,7 +57,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         all.stream()
             .filter(
                 it ->
-                    step.name().equals(stack() + "_" + it.container().service().replace('.', '-')))
+                    step.name().equals(ComposeService.fullName(stack(), it.container().service())))
             .toList();
     // The same project may run on other hosts too, which constraints keep out of the stack.
     Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(plan.spec(step));
