@@ -53,7 +53,7 @@ final class Containers {
     options.addTo(labels);
     Value hostname = service.get("hostname");
     return new ContainerSpec(
-        ImageName.familiar(service.get("image").text()),
+        ImageName.familiar(reference(service.get("image").text())),
         labels,
         Omitted.ifEmpty(entrypoint),
         Omitted.ifEmpty(command),
@@ -81,6 +81,11 @@ final class Containers {
         Omitted.ifEmpty(dropped),
         Omitted.ifEmpty(service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
         project.honours(score) ? score.number(-1000, 1000) : 0);
+  }
+
+  /** An engine takes the ID of an image also without its prefix, but a spec does not. */
+  static String reference(String image) {
+    return image.matches("[0-9a-f]{64}") ? "sha256:" + image : image;
   }
 
   private static List<String> environment(Value variables, Templates templates) {

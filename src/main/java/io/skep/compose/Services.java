@@ -109,7 +109,8 @@ final class Services {
     Value build = service.get("build");
     build.skip();
     if (!build.isSet()) {
-      return service.get("image").required("an image that the nodes can pull");
+      return Containers.reference(
+          service.get("image").required("an image that the nodes can pull"));
     }
     Value images = project.model().get("x-skep-images");
     images.skip();

@@ -82,6 +82,19 @@ final class ComposeStackTest {
   }
 
   @Test
+  void theIdOfAnImageGetsItsPrefix() throws IOException {
+    String id = "7a".repeat(32);
+    assertThat(
+            of("services: {web: {image: %s}}".formatted(id))
+                .spec()
+                .services()
+                .getFirst()
+                .spec()
+                .image())
+        .isEqualTo("sha256:" + id);
+  }
+
+  @Test
   void aBuildThatHasRunIsNotCalledIgnored() throws IOException {
     ObjectNode body =
         (ObjectNode)
