@@ -44,7 +44,7 @@ final class ComposeReader {
   ComposeFiles read(String stack, List<String> named, Supplier<Optional<FileFormat>> settled)
       throws IOException {
     Map<String, String> variables =
-        compose.isPresent() ? compose.get().variables(stack) : plainVariables();
+        compose.isPresent() ? compose.get().variables(stack, sources.envFiles()) : plainVariables();
     variables.keySet().removeAll(shell.variables().keySet());
     String listed = variables.getOrDefault("COMPOSE_PROFILES", shell.variable("COMPOSE_PROFILES"));
     List<String> profiles =
@@ -80,10 +80,27 @@ final class ComposeReader {
             compose.filter(tool -> !tool.legacy()).map(ComposeTool::program).orElse(List.of()),
             variables);
     ObjectNode body = model.objectNode().set("compose", model);
-    Contents contents = new Contents(shell, variables, warn);
+    Contents contents = new Contents(shell, variables, ofIncludes(stack, model), warn);
     body.set("secrets", contents.of(model, "secrets"));
     body.set("configs", contents.of(model, "configs"));
     return new ComposeFiles(body, builder);
+  }
+
+  /**
+   * Returns the values that the variable files of included files give to secrets, by their keys.
+   */
+  private Map<String, String> ofIncludes(String stack, JsonNode model) throws IOException {
+    Map<String, String> values = new HashMap<>();
+    for (Map.Entry<String, JsonNode> secret : model.path("secrets").properties()) {
+      Map<Path, String> files = sources.survey().envFilesOf(secret.getKey());
+      String name = secret.getValue().path("environment").asText();
+      if (!files.isEmpty() && !name.isEmpty() && compose.isPresent()) {
+        values.put(
+            secret.getKey(),
+            compose.get().variables(stack, sources.envFilesAfter(files)).getOrDefault(name, ""));
+      }
+    }
+    return values;
   }
 
   private ObjectNode model(

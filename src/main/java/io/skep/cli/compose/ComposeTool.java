@@ -56,9 +56,9 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     List<String> options = new ArrayList<>();
     profiles.forEach(profile -> options.add("--profile=" + profile));
     sources.composeFiles().forEach(file -> options.add("--file=" + file));
-    ObjectNode model = config(stack, options, "json", warn);
+    ObjectNode model = config(stack, options, sources.envFiles(), "json", warn);
     if (!legacy && mayHaveClusterVolumes(model)) {
-      ClusterSpecs.copy(config(stack, options, "yaml", _ -> {}), model);
+      ClusterSpecs.copy(config(stack, options, sources.envFiles(), "yaml", _ -> {}), model);
     }
     return legacy ? LegacyModel.modernised(model, profiles) : model;
   }
@@ -70,8 +70,8 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
   }
 
   /** Lets Compose evaluate the files of variables, through a service that takes them all. */
-  Map<String, String> variables(String stack) throws IOException {
-    List<String> names = EnvText.names(String.join("\n", sources.envFiles().values()));
+  Map<String, String> variables(String stack, Map<Path, String> envFiles) throws IOException {
+    List<String> names = EnvText.names(String.join("\n", envFiles.values()));
     Map<String, String> variables = new HashMap<>();
     if (!names.isEmpty()) {
       ObjectNode probe = PlainJson.MAPPER.createObjectNode();
@@ -80,6 +80,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
       config(
               stack,
               List.of("--file=" + sources.scratch("variables.yaml", probe.toString())),
+              envFiles,
               "json",
               _ -> {})
           .at("/services/probe/environment")
@@ -92,16 +93,21 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
   }
 
   private ObjectNode config(
-      String stack, List<String> options, String format, Consumer<String> warn) throws IOException {
+      String stack,
+      List<String> options,
+      Map<Path, String> envFiles,
+      String format,
+      Consumer<String> warn)
+      throws IOException {
     List<String> command = new ArrayList<>(program);
     command.add("--project-name=" + projectName(stack));
     command.add("--project-directory=" + sources.directory());
     command.addAll(options);
     if (legacy) {
-      Path joined = sources.scratch("joined.env", String.join("\n", sources.envFiles().values()));
+      Path joined = sources.scratch("joined.env", String.join("\n", envFiles.values()));
       command.addAll(List.of("--env-file=" + joined, "config"));
     } else {
-      sources.envFiles().keySet().forEach(file -> command.add("--env-file=" + file));
+      envFiles.keySet().forEach(file -> command.add("--env-file=" + file));
       // Names and references are left to the swarm, whose rules are those of docker stack deploy.
       command.addAll(
           List.of(

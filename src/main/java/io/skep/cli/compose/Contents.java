@@ -22,8 +22,13 @@ import java.util.function.Consumer;
  * Reads the contents of secrets and configs, byte for byte.
  *
  * @param variables those of {@code .env} that the shell does not have
+ * @param included the values of the variables of secrets in included files, by the secrets' keys
  */
-record Contents(Shell shell, Map<String, String> variables, Consumer<String> warn) {
+record Contents(
+    Shell shell,
+    Map<String, String> variables,
+    Map<String, String> included,
+    Consumer<String> warn) {
   private static final int LARGEST_MIB = 1;
 
   /** Returns them in base64 by key. One that is unreadable and unused leaves the model. */
@@ -44,7 +49,9 @@ record Contents(Shell shell, Map<String, String> variables, Consumer<String> war
         byte[] bytes =
             declared.has("file")
                 ? file(shell.resolve(declared.path("file").asText().replace("$$", "$")))
-                : variable(declared.path("environment").asText());
+                : variable(
+                    declared.path("environment").asText(),
+                    section.equals("secrets") ? included.getOrDefault(key, "") : "");
         contents.put(key, Base64.getEncoder().encodeToString(bytes));
         // Some versions of Compose print the variable's value here.
         ((ObjectNode) declared).remove("content");
@@ -64,13 +71,14 @@ record Contents(Shell shell, Map<String, String> variables, Consumer<String> war
     return contents;
   }
 
-  private byte[] variable(String name) throws IOException {
+  private byte[] variable(String name, String ofInclude) throws IOException {
     String value = variables.get(name);
     byte[] bytes = value == null ? shell.bytes(name) : value.getBytes(UTF_8);
-    if (bytes.length == 0) {
-      throw new IOException("the variable " + name + " is not set, or is empty");
+    if (bytes.length == 0 && ofInclude.isEmpty()) {
+      throw new IOException(
+          "the variable " + name + " is not set, or is empty; set it, or name an empty file");
     }
-    return bytes;
+    return bytes.length == 0 ? ofInclude.getBytes(UTF_8) : bytes;
   }
 
   private static byte[] file(Path file) throws IOException {

@@ -75,7 +75,13 @@ final class Sources implements AutoCloseable {
 
   /** Returns the files with the variables for interpolation, in order, and their text. */
   Map<Path, String> envFiles() {
+    return envFilesAfter(Map.of());
+  }
+
+  /** Returns the same after the files of an include, which they override. */
+  Map<Path, String> envFilesAfter(Map<Path, String> included) {
     Map<Path, String> files = new LinkedHashMap<>();
+    included.forEach((file, text) -> files.put(seen(file), text));
     env.forEach((file, text) -> files.put(seen(file), text));
     return files;
   }

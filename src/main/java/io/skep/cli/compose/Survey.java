@@ -7,6 +7,7 @@ import io.skep.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class Survey {
   private final Set<String> lostInStacks = new TreeSet<>();
   private final Set<String> intricate = new TreeSet<>();
   private final Map<String, JsonNode> volumes = new TreeMap<>();
+  private final Map<String, List<Path>> includedEnv = new HashMap<>();
   private String declaredFormat = "";
   private String declaredName = "";
   private boolean needsCompose;
@@ -76,11 +78,28 @@ final class Survey {
     return volumes;
   }
 
+  /**
+   * Returns the files with variables that belong to the included file which declares a secret, and
+   * their text; later ones override. None for a secret of the project's own files.
+   */
+  Map<Path, String> envFilesOf(String secret) {
+    Map<Path, String> files = new LinkedHashMap<>();
+    includedEnv
+        .getOrDefault(secret, List.of())
+        .forEach(file -> files.put(file, texts.getOrDefault(file, "")));
+    return files;
+  }
+
   void addEnv(Path file, String text) {
     texts.put(file, text);
   }
 
   void addCompose(Path file, String text, Path directory) throws IOException {
+    addCompose(file, text, directory, List.of());
+  }
+
+  private void addCompose(Path file, String text, Path directory, List<Path> env)
+      throws IOException {
     if (texts.put(file, text) != null) {
       return;
     }
@@ -102,7 +121,8 @@ final class Survey {
       document.path("services").forEachEntry(this::noteLosses);
       document.path("volumes").forEachEntry(volumes::put);
       String name = document.path("name").asText(declaredName);
-      follow(document, directory);
+      follow(document, directory, env);
+      document.path("secrets").forEachEntry((key, _) -> includedEnv.putIfAbsent(key, env));
       declaredName = name; // That of an included file does not count.
     }
   }
@@ -122,15 +142,10 @@ final class Survey {
     }
   }
 
-  private void follow(JsonNode document, Path directory) throws IOException {
+  private void follow(JsonNode document, Path directory, List<Path> env) throws IOException {
     for (String key : List.of("env_file", "label_file")) {
       for (JsonNode reference : document.findValues(key)) {
         followEnv(reference, directory);
-      }
-    }
-    for (JsonNode base : document.path("services").findValues("extends")) {
-      for (Path file : files(base.path("file"), directory)) {
-        addCompose(file, TextFile.read(file), Objects.requireNonNull(file.getParent()));
       }
     }
     for (JsonNode include : document.path("include")) {
@@ -141,8 +156,20 @@ final class Survey {
                 include
                     .path("project_directory")
                     .asText(String.valueOf(files.getFirst().getParent())));
-        addCompose(file, TextFile.read(file), home);
-        followEnv(TextNode.valueOf(".env"), home);
+        TextNode usual = TextNode.valueOf(".env");
+        List<Path> own =
+            include.has("env_file")
+                ? files(include.path("env_file"), directory)
+                : files(usual, home);
+        addCompose(
+            file, TextFile.read(file), home, Stream.concat(own.stream(), env.stream()).toList());
+        followEnv(usual, home);
+      }
+    }
+    // Last, as a file is surveyed only once, and an included one needs its variables.
+    for (JsonNode base : document.path("services").findValues("extends")) {
+      for (Path file : files(base.path("file"), directory)) {
+        addCompose(file, TextFile.read(file), Objects.requireNonNull(file.getParent()));
       }
     }
   }

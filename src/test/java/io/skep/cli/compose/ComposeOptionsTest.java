@@ -142,6 +142,21 @@ final class ComposeOptionsTest {
         .contains("compose.override.yaml", "profile \"typo\"", "secrets.absent: left out");
   }
 
+  @Test
+  void aSecretOfAnIncludedFileHasThatFilesVariables() throws IOException {
+    Workstation user = Workstation.complete(home);
+    user.write("compose.yaml", "include: [{path: a/c.yaml, env_file: a/my.env}, b/c.yaml]");
+    String file =
+        "{services: {%1$s: {image: a, secrets: [%1$s]}}, secrets: {%1$s: {environment: X}}}";
+    user.write("a/c.yaml", file.formatted("a"));
+    user.write("a/my.env", "Y=one\nX=${Y}\n");
+    user.write("b/c.yaml", file.formatted("b"));
+    user.write("b/.env", "X=two\n");
+    assertThat(user.stack("shop").secrets())
+        .map(each -> new String(Base64.getDecoder().decode(each.base64()), UTF_8))
+        .containsExactly("one", "two");
+  }
+
   /** Compose prints no extension in JSON, and the CLI drops what it does not know of this one. */
   @ParameterizedTest
   @ValueSource(strings = {"stack", "compose"})
