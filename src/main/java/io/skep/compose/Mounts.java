@@ -32,6 +32,7 @@ final class Mounts {
   List<Mount> read(Value service) {
     List<Mount> mounts = new ArrayList<>();
     service.get("volumes").items().forEach(volume -> add(mounts, mount(volume), volume));
+    Payloads.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
     warnOfAnonymous(service);
     if (project.honours(service.get("tmpfs"))) {
       service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));

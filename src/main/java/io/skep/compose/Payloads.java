@@ -8,17 +8,23 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.FileTarget;
 import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.SecretReference;
 import io.skep.model.stack.StackPayload;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Converts secrets and configs, and the references of services to them. */
 final class Payloads {
   private static final long READABLE_BY_ALL = 0444;
+  private static final long EXECUTABLE_BY_ALL = 0555;
+  private static final String SECRETS = "/run/secrets/";
 
   private Payloads() {}
 
@@ -28,6 +34,10 @@ final class Payloads {
       String name = project.payload(declared);
       if (declared.get("external").flag()) {
         declared.forEachUnread((setting, _) -> setting.ignore("the object is external"));
+        continue;
+      }
+      if (declared.has(PayloadFile.UNSENT)) {
+        reportUnsent(project, section, declared);
         continue;
       }
       Map<String, String> options = Omitted.ifEmpty(declared.get("driver_opts").mapping());
@@ -46,6 +56,50 @@ final class Payloads {
       }
     }
     return List.copyOf(payloads.values());
+  }
+
+  private static void reportUnsent(Project project, String section, Value declared) {
+    Value file = declared.get("file");
+    String why = declared.get(PayloadFile.UNSENT).text();
+    boolean isUsed =
+        project.model().get("services").entries().stream()
+            .flatMap(service -> service.get(section).items().stream())
+            .anyMatch(item -> item.get("source").text().equals(declared.key()));
+    if (!isUsed) {
+      file.ignoreHarmless("it %s, and no service uses it".formatted(why));
+    } else if (isMounted(project, declared)) {
+      file.warn(why + "; " + KnownDifference.MOUNTED_FILE.text());
+    } else {
+      file.refuse("a file that a swarm can store, but it " + why + "; use a bind mount");
+    }
+    declared.skip();
+  }
+
+  /** Compose mounts every file from the host, and Skep those that a swarm cannot store. */
+  private static boolean isMounted(Project project, Value declared) {
+    return project.hasNewRules() && declared.has(PayloadFile.UNSENT);
+  }
+
+  /** Returns the bind mounts that take the place of some secrets and configs of a service. */
+  static List<Mount> mountsOf(Project project, Value service) {
+    List<Mount> mounts = new ArrayList<>();
+    for (String section : List.of("secrets", "configs")) {
+      for (Value item : service.get(section).items()) {
+        Value declared = declaration(project, section, item);
+        if (isMounted(project, declared)) {
+          String target = item.get("target").textOr(item.get("source").text());
+          String directory = section.equals("secrets") ? SECRETS : "/";
+          mounts.add(
+              Mount.bind(
+                  declared.get("file").required("a path"),
+                  target.startsWith("/") ? target : directory + target,
+                  true));
+          Stream.of("uid", "gid", "mode")
+              .forEach(key -> item.get(key).ignoreHarmless("a mounted file keeps its own"));
+        }
+      }
+    }
+    return mounts;
   }
 
   private static String content(String section, Value declared, JsonNode sent) {
@@ -68,31 +122,59 @@ final class Payloads {
 
   static List<SecretReference> secretsOf(Project project, Value service) {
     // Compose, whose models have no version, spells out the default target.
-    String implied = project.model().has("version") ? "" : "/run/secrets/";
-    return service.get("secrets").items().stream()
-        .map(item -> new SecretReference(file(item, implied), "", name(project, "secrets", item)))
+    String implied = project.model().has("version") ? "" : SECRETS;
+    return stored(
+            project,
+            "secrets",
+            service,
+            implied,
+            (file, name) -> new SecretReference(file, "", name))
         .sorted(Comparator.comparing(SecretReference::secretName))
         .toList();
   }
 
   static List<ConfigReference> configsOf(Project project, Value service) {
-    return service.get("configs").items().stream()
-        .map(item -> new ConfigReference(file(item, ""), null, "", name(project, "configs", item)))
+    return stored(
+            project,
+            "configs",
+            service,
+            "",
+            (file, name) -> new ConfigReference(file, null, "", name))
         .sorted(Comparator.comparing(ConfigReference::configName))
         .toList();
   }
 
-  private static String name(Project project, String section, Value reference) {
-    return project.payload(project.declared(section, reference.get("source").text(), reference));
+  /** Returns the references of a service to the objects of the swarm, made from file and name. */
+  private static <T> Stream<T> stored(
+      Project project,
+      String section,
+      Value service,
+      String impliedDirectory,
+      BiFunction<FileTarget, String, T> reference) {
+    List<T> all = new ArrayList<>();
+    for (Value item : service.get(section).items()) {
+      Value declared = declaration(project, section, item);
+      if (!isMounted(project, declared)) {
+        boolean isExecutable = project.hasNewRules() && declared.get(PayloadFile.EXECUTABLE).flag();
+        FileTarget file =
+            file(item, impliedDirectory, isExecutable ? EXECUTABLE_BY_ALL : READABLE_BY_ALL);
+        all.add(reference.apply(file, project.payload(declared)));
+      }
+    }
+    return all.stream();
   }
 
-  private static FileTarget file(Value reference, String impliedDirectory) {
+  private static Value declaration(Project project, String section, Value reference) {
+    return project.declared(section, reference.get("source").text(), reference);
+  }
+
+  private static FileTarget file(Value reference, String impliedDirectory, long usualMode) {
     String source = reference.get("source").text();
     String target = reference.get("target").textOr(source);
     return new FileTarget(
         target.equals(impliedDirectory + source) ? source : target,
         reference.get("uid").textOr("0"),
         reference.get("gid").textOr("0"),
-        reference.get("mode").isSet() ? reference.get("mode").mode() : READABLE_BY_ALL);
+        reference.get("mode").isSet() ? reference.get("mode").mode() : usualMode);
   }
 }

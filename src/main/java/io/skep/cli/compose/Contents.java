@@ -4,17 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.compose.PayloadFile;
+import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -29,8 +33,6 @@ record Contents(
     Map<String, String> variables,
     Map<String, String> included,
     Consumer<String> warn) {
-  private static final int LARGEST_MIB = 1;
-
   /** Returns them in base64 by key. One that is unreadable and unused leaves the model. */
   ObjectNode of(ObjectNode model, String section) throws IOException {
     Set<String> used = new HashSet<>();
@@ -46,13 +48,12 @@ record Contents(
         continue;
       }
       try {
-        byte[] bytes =
-            declared.has("file")
-                ? file(shell.resolve(declared.path("file").asText().replace("$$", "$")))
-                : variable(
-                    declared.path("environment").asText(),
-                    section.equals("secrets") ? included.getOrDefault(key, "") : "");
-        contents.put(key, Base64.getEncoder().encodeToString(bytes));
+        if (declared.has("file")) {
+          file((ObjectNode) declared, section).ifPresent(bytes -> contents.put(key, bytes));
+        } else {
+          String ofInclude = section.equals("secrets") ? included.getOrDefault(key, "") : "";
+          contents.put(key, base64(variable(declared.path("environment").asText(), ofInclude)));
+        }
         // Some versions of Compose print the variable's value here.
         ((ObjectNode) declared).remove("content");
       } catch (IOException e) {
@@ -81,10 +82,29 @@ record Contents(
     return bytes.length == 0 ? ofInclude.getBytes(UTF_8) : bytes;
   }
 
-  private static byte[] file(Path file) throws IOException {
-    byte[] bytes;
+  /** Returns the content in base64 if a swarm can store it, and describes the file in the model. */
+  private Optional<String> file(ObjectNode declared, String section) throws IOException {
+    Path file = shell.resolve(declared.path("file").asText().replace("$$", "$"));
+    int limit = section.equals("secrets") ? PayloadSpecs.SECRET_LIMIT : PayloadSpecs.CONFIG_LIMIT;
+    boolean isDirectory = Files.isDirectory(file);
+    byte[] bytes = isDirectory ? new byte[0] : read(file, limit);
+    if (bytes.length == 0 || bytes.length == limit) {
+      declared.put(
+          PayloadFile.UNSENT,
+          isDirectory
+              ? "is a directory"
+              : bytes.length == 0 ? "is empty" : "has %d KiB or more".formatted(limit / 1024));
+      return Optional.empty();
+    }
+    if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_EXECUTE)) {
+      declared.put(PayloadFile.EXECUTABLE, true);
+    }
+    return Optional.of(base64(bytes));
+  }
+
+  private static byte[] read(Path file, int limit) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes((LARGEST_MIB << 20) + 1);
+      return in.readNBytes(limit);
     } catch (IOException e) {
       String reason =
           switch (e) {
@@ -94,11 +114,9 @@ record Contents(
           };
       throw new IOException(file + " cannot be read: " + reason, e);
     }
-    if (bytes.length == 0 || bytes.length > LARGEST_MIB << 20) {
-      throw new IOException(
-          "%s is %s (expected: from 1 byte to %d MiB)"
-              .formatted(file, bytes.length == 0 ? "empty" : "too large", LARGEST_MIB));
-    }
-    return bytes;
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
   }
 }

@@ -157,6 +157,31 @@ final class ComposeOptionsTest {
         .containsExactly("one", "two");
   }
 
+  @Test
+  void aFileThatNoSwarmCanStoreIsMountedAndAScriptStaysExecutable() throws IOException {
+    Workstation user = Workstation.complete(home).withScript("start", "true");
+    user.write("empty", "");
+    user.write("large", "a".repeat(1 << 20));
+    user.write(
+        "compose.yaml",
+        """
+        services: {web: {image: a, secrets: [empty], configs: [large, folder, start]}}
+        secrets: {empty: {file: empty}}
+        configs: {large: {file: large}, folder: {file: bin}, start: {file: bin/start}}
+        """);
+    ContainerSpec web = container(user.stack("shop"), 0);
+
+    assertThat(web.mounts())
+        .containsExactly(
+            Mount.bind(home + "/empty", "/run/secrets/empty", true),
+            Mount.bind(home + "/large", "/large", true),
+            Mount.bind(home + "/bin", "/folder", true));
+    assertThat(web.configs()).map(config -> config.file().mode()).containsExactly(0555L);
+    assertThatThrownBy(() -> user.stack("shop", "--read-as=stack"))
+        .hasMessageContainingAll(
+            "is empty; use a bind mount", "is a directory", "1000 KiB or more");
+  }
+
   /** Compose prints no extension in JSON, and the CLI drops what it does not know of this one. */
   @ParameterizedTest
   @ValueSource(strings = {"stack", "compose"})
