@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The images of a deployment that are pinned by their IDs. The way back waits for none of them. */
 public final class ImageSteps {
@@ -32,6 +33,18 @@ public final class ImageSteps {
                       .addAll(
                           Forecast.Move.startsOn(
                               forecast.moves().getOrDefault(step.name(), List.of()))));
+    }
+    // The nodes of a service that mounts one of these images need it too.
+    for (ServiceStep step : started.changes().services()) {
+      nodes.forEach(
+          (image, needing) -> {
+            if (Stream.ofNullable(step.to())
+                .flatMap(to -> Holdings.mounts(to.spec().taskTemplate()))
+                .anyMatch(mount -> mount.isImage() && image.tag().equals(mount.source()))) {
+              needing.addAll(
+                  Forecast.Move.startsOn(forecast.moves().getOrDefault(step.name(), List.of())));
+            }
+          });
     }
     List<ImageStep> steps =
         nodes.entrySet().stream()

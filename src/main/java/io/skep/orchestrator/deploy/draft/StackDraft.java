@@ -305,12 +305,13 @@ public final class StackDraft {
       @Nullable Service present,
       Consumer<String> warning,
       Consumer<String> problem) {
+    ServiceSpec was = present == null ? null : present.spec();
     return DeclaredSpec.linked(
         options
             .keptImages()
             .completed(
-                declared,
-                present == null ? null : present.spec(),
+                new MountedImages(view, options).pinned(declared, was),
+                was,
                 options,
                 view.allows(Feature.CONTAINER_OPTIONS),
                 warning),

@@ -1,0 +1,62 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.container.Mount;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.state.SwarmView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a mount of an image the build that the stack has pinned for that name, so that a new build
+ * replaces the tasks which mount it.
+ */
+record MountedImages(SwarmView view, StackOptions options) {
+  ServiceSpec pinned(ServiceSpec spec, @Nullable ServiceSpec present) {
+    List<Mount> mounts = Holdings.mounts(spec.taskTemplate()).toList();
+    return mounts.stream().noneMatch(Mount::isImage)
+        ? spec
+        : spec.withContainer(
+            container ->
+                container.withMounts(
+                    mounts.stream()
+                        .map(
+                            mount ->
+                                mount.isImage() ? mount.withSource(source(mount, present)) : mount)
+                        .toList()));
+  }
+
+  private String source(Mount mount, @Nullable ServiceSpec present) {
+    String written = String.valueOf(mount.source());
+    String name = ImageName.familiar(written);
+    List<String> mounted =
+        Holdings.mounts(present == null ? null : present.taskTemplate())
+            .filter(other -> other.isImage() && Objects.equals(other.target(), mount.target()))
+            .map(other -> String.valueOf(other.source()))
+            .toList();
+    Optional<PinnedImage> pin =
+        options.pins().values().stream()
+            .map(StackOptions.Pin::image)
+            .filter(image -> image.isNamed(name))
+            .min(Comparator.naturalOrder());
+    if (pin.isPresent()) {
+      // A service that mounts the deployed build by its name has that content already.
+      return mounted.contains(written) && isDeployed(pin.get()) ? written : pin.get().tag();
+    }
+    // As for a service's own image, the pin stays unless a registry has answered for the name.
+    return mounted.stream()
+        .filter(tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(written))
+        .findFirst()
+        .orElse(written);
+  }
+
+  private boolean isDeployed(PinnedImage image) {
+    return view.services().values().stream()
+        .anyMatch(each -> each.value().spec().image().equals(image.reference()));
+  }
+}
