@@ -42,6 +42,10 @@ public enum KnownDifference {
       refused("services.ports.published"),
       "that another service has on another address",
       "a port belongs to one service on all addresses; publish another one"),
+  CHANGED_SUBNET(
+      refused("networks.ipam.config.subnet"),
+      "other than that of the existing network",
+      "a network is never replaced; give it another name in the files, or remove the stack first"),
   VOLUME_DRIVER(refused("services.volume_driver"), "", "name the driver in the top-level volumes"),
   GPUS(refused("services.gpus"), "", "list a CDI name such as nvidia.com/gpu=all in devices"),
   DEVICE_DRIVER(

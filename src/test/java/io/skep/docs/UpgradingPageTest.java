@@ -88,7 +88,8 @@ final class UpgradingPageTest {
       case IMAGE_CLEANUP -> "../nodes.md#clean-up-old-images";
       case LAST_OUTPUT -> "health.md#last-output";
       case PULLS_AHEAD -> "deployments.md#images-are-pulled-ahead";
-      case CONTAINER_OPTIONS -> "compose-files.md#container-options";
+      case CONTAINER_OPTIONS, MEMORY_RESERVATION -> "compose-files.md#container-options";
+      case COMPOSE_RULES -> "compose-files.md#stacks-from-skep-040";
       case COMPOSE_CHECKS -> "compose-files.md#health-checks";
       case KEPT_CONTAINERS -> "compose-files.md#restarts";
       case USAGE -> "health.md#usage-samples";

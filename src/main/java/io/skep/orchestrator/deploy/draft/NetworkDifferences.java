@@ -37,6 +37,14 @@ final class NetworkDifferences {
         .toList();
   }
 
+  /** Whether the file names a subnet that the network does not have. */
+  static boolean lacksSubnet(NetworkSpec present, NetworkSpec declared) {
+    return pools(declared)
+        .flatMap(wanted -> Stream.ofNullable(wanted.subnet()))
+        .anyMatch(
+            subnet -> pools(present).noneMatch(pool -> subnet.equalsIgnoreCase(pool.subnet())));
+  }
+
   private static boolean sameAddresses(NetworkSpec present, NetworkSpec declared) {
     return requireNonNullElse(present.ipamDriver(), "default")
             .equals(requireNonNullElse(declared.ipamDriver(), "default"))

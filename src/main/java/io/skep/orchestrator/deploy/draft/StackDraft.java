@@ -179,9 +179,12 @@ public final class StackDraft {
               .spec();
       List<String> differences = NetworkDifferences.between(present, spec);
       if (!differences.isEmpty()) {
-        warnings.add(
-            "network %s exists with other settings (%s), and stays as it is"
-                .formatted(name, String.join(", ", differences)));
+        boolean isRefused = hasNewRules() && NetworkDifferences.lacksSubnet(present, spec);
+        (isRefused ? problems : warnings)
+            .add(
+                ("network %s exists with other settings (%s), and stays as it is; to replace it,"
+                        + " give it another name in the files, or remove the stack first")
+                    .formatted(name, String.join(", ", differences)));
       }
     } else if (!request.spans()) {
       problems.add(
@@ -196,6 +199,15 @@ public final class StackDraft {
                       new NewNetwork(
                           new SharedObject(EntityKind.NETWORK, tools.ids().get(), name), spec)));
     }
+  }
+
+  /** Whether the stack is from Compose files, and none of its services is from Skep 0.4.0. */
+  private boolean hasNewRules() {
+    return stack.services().stream()
+        .allMatch(
+            each ->
+                each.earlier() == null
+                    && each.spec().label(ComposeService.RULES_LABEL).isPresent());
   }
 
   private void payload(EntityKind kind, StackPayload payload) {
