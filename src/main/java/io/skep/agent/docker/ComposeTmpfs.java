@@ -25,6 +25,14 @@ final class ComposeTmpfs {
     Predicate<JsonNode> isMoved =
         mount -> isTmpfs(mount) && (isOfCompose || given(mount).anyMatch(TmpfsOptions::isFurther));
     if (host.get("Mounts") instanceof ArrayNode mounts) {
+      if (isOfCompose) {
+        // Unlike a mount, the engine's own /dev/shm is shared by ipc: host or service:NAME.
+        mounts
+            .valueStream()
+            .filter(ComposeTmpfs::isShmSize)
+            .forEach(mount -> host.put("ShmSize", size(mount)));
+        mounts.removeIf(ComposeTmpfs::isShmSize);
+      }
       mounts
           .valueStream()
           .filter(isMoved)
@@ -40,12 +48,23 @@ final class ComposeTmpfs {
     return mount.path("Type").asText().equals("tmpfs");
   }
 
+  /** Whether the mount is what {@code shm_size} becomes in a spec. */
+  private static boolean isShmSize(JsonNode mount) {
+    return isTmpfs(mount)
+        && mount.path("Target").asText().equals("/dev/shm")
+        && options(mount).matches("rw,size=\\d+,mode=1777");
+  }
+
+  private static long size(JsonNode mount) {
+    return mount.at("/TmpfsOptions/SizeBytes").asLong();
+  }
+
   private static String options(JsonNode mount) {
     StringJoiner options = new StringJoiner(",");
     options.add(mount.path("ReadOnly").asBoolean() ? "ro" : "rw");
     JsonNode given = mount.path("TmpfsOptions");
-    if (given.path("SizeBytes").asLong() > 0) {
-      options.add("size=" + given.path("SizeBytes").asLong());
+    if (size(mount) > 0) {
+      options.add("size=" + size(mount));
     }
     if (given.path("Mode").asLong() > 0) {
       options.add("mode=" + Long.toOctalString(given.path("Mode").asLong()));
