@@ -8,6 +8,7 @@ import io.skep.agent.data.VolumeGate.Request;
 import io.skep.agent.data.VolumeGate.SecondWriter;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.ProjectLabels;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.Immutable;
 import io.skep.model.OneOff;
@@ -121,7 +122,7 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
   private void createWithOptions(
       AssignedTask task, ContainerSpec spec, List<ExpectedVolume> expected) {
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
-      VolumeOptions options = mount.volumeOptions();
+      VolumeOptions options = ProjectLabels.addTo(mount, task).volumeOptions();
       LogDriver driver = options == null ? null : options.driverConfig();
       Map<String, String> settings = driver == null ? null : driver.options();
       if (options != null

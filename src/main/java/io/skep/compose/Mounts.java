@@ -2,6 +2,7 @@ package io.skep.compose;
 
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.ClusterOptions;
 import io.skep.model.spec.container.ImageOptions;
@@ -140,6 +141,10 @@ final class Mounts {
   private VolumeOptions volumeOptions(Value options, Value declared) {
     Map<String, String> labels = options.get("labels").mapping();
     labels.putAll(project.labels(declared));
+    if (project.hasNewRules() && !project.name(declared).equals(project.scoped(declared.key()))) {
+      // Nodes derive this label from the name, which then lacks the key.
+      labels.put(ComposeLabels.VOLUME, declared.key());
+    }
     LogDriver driver =
         new LogDriver(
             declared.get("driver").textOrNull(),
