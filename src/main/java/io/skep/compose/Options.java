@@ -81,8 +81,10 @@ final class Options {
             .forEach(port -> ports.add(port + protocol));
       }
     }
-    if (!service.get("labels").isBlank() && service.get("network_mode").isBlank()) {
-      // The engine does not learn of ports in the routing mesh.
+    if ((project.hasNewRules() || !service.get("labels").isBlank())
+        && service.get("network_mode").isBlank()) {
+      // The engine does not learn of ports in the routing mesh. Skep 0.4.0 told it only if the
+      // service had labels, but some proxies are configured by variables.
       for (Value port : service.get("ports").items()) {
         ports.add(
             port.get("target").count()
