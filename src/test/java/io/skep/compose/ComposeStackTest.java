@@ -193,7 +193,8 @@ final class ComposeStackTest {
   @Test
   void eachPortGetsItsOwnAddresses() throws IOException {
     ServiceSpec spec =
-        web("""
+        stackFile(
+                """
         ports: [{target: 1, host_ip: 127.0.0.1},
           {target: 53, published: 53}, {target: 53, published: 53, protocol: udp, host_ip: 10.0.0.1},
           {target: 80, published: 80, mode: host, host_ip: 127.0.0.1},

@@ -166,21 +166,24 @@ final class StackBench {
                 config,
                 services.indent(4));
     try {
-      StackSpec stack = ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec();
-      if (images != null) {
-        StackImages known = images.apply(stack);
-        return known.completed(StackDraft.of(swarm.view(), spec, stack, known.pinned(), tools()));
-      }
-      return StackDraft.of(
-          swarm.view(),
-          spec,
-          stack,
-          new StackOptions(
-              prunes, resolved, false, Map.of(), "compose".equals(spec.format()), KeptImages.NONE),
-          tools());
+      return draft(spec, ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  Draft draft(DeploymentSpec spec, StackSpec stack) {
+    if (images != null) {
+      StackImages known = images.apply(stack);
+      return known.completed(StackDraft.of(swarm.view(), spec, stack, known.pinned(), tools()));
+    }
+    return StackDraft.of(
+        swarm.view(),
+        spec,
+        stack,
+        new StackOptions(
+            prunes, resolved, false, Map.of(), "compose".equals(spec.format()), KeptImages.NONE),
+        tools());
   }
 
   private StackDraft.Tools tools() {

@@ -118,7 +118,7 @@ final class StackNodesTest {
   @Test
   void whatMustExistIsRefusedAllAtOnce() {
     refusal(
-            db(EXTERNAL + ", {type: bind, source: /a, target: /a}")
+            db(EXTERNAL + ", {type: bind, source: /a, target: /a, bind: {create_host_path: false}}")
                 + service(
                     "web",
                     "{type: bind, source: /b, target: /b, bind: {create_host_path: false}}",
