@@ -13,18 +13,26 @@ import java.util.stream.Stream;
 public enum KnownDifference {
   BUILD(
       ignored("services.build"),
-      "unless it is deployed with --build",
+      "if it is not built",
       "without --build, the existing image is used"),
   SELINUX(
       harmless("services.volumes.bind.selinux"),
       "",
-      "on nodes that enforce SELinux, label the path yourself"),
+      "on nodes that enforce SELinux, label the path yourself",
+      "container.Mounts[*].Mode=*,z"),
   BRIDGE_NAME(
       ignored("networks.driver_opts"),
       "with the name of a bridge",
-      "the host has no device for an overlay network, so its rules do not match"),
+      "the host has no device for an overlay network, so its rules do not match",
+      "network.Options.com.docker.network.bridge.name"),
   PRIORITY(ignored("services.networks.priority"), "", "the engine orders the networks of a task"),
-  ANNOTATIONS(harmless("services.annotations"), "", "use labels"),
+  ENDPOINT_OPTIONS(
+      ignored("services.networks.driver_opts"),
+      "",
+      "the interface of a task takes no options; set kernel parameters in sysctls",
+      "container.NetworkSettings.Networks.*.DriverOpts.*"),
+  ANNOTATIONS(
+      harmless("services.annotations"), "", "use labels", "container.HostConfig.Annotations.*"),
   ONLY_UP(
       harmless("services.attach services.develop"),
       "",
@@ -35,7 +43,8 @@ public enum KnownDifference {
   WINDOWS(
       harmless("services.cpu_count services.cpu_percent services.credential_spec.config"),
       "",
-      "it applies only to Windows containers"),
+      "it applies only to Windows containers",
+      "container.HostConfig.CpuCount"),
 
   LOOPBACK_V6(refused("services.ports.host_ip"), "with only ::1", "use 127.0.0.1, or mode: host"),
   SHARED_PORT(
@@ -46,7 +55,6 @@ public enum KnownDifference {
       refused("networks.ipam.config.subnet"),
       "other than that of the existing network",
       "a network is never replaced; give it another name in the files, or remove the stack first"),
-  VOLUME_DRIVER(refused("services.volume_driver"), "", "name the driver in the top-level volumes"),
   GPUS(refused("services.gpus"), "", "list a CDI name such as nvidia.com/gpu=all in devices"),
   DEVICE_DRIVER(
       refused("services.deploy.resources.reservations.devices"),
@@ -54,7 +62,7 @@ public enum KnownDifference {
       "use driver: cdi, with device_ids such as nvidia.com/gpu=all"),
   HOST_DRIVER(
       refused("networks.driver"),
-      "macvlan, ipvlan or host",
+      "with macvlan, ipvlan or host",
       "create the network with docker network create, and declare it as external"),
   BRIDGE_OPTION(
       refused("networks.driver_opts"),
@@ -62,7 +70,7 @@ public enum KnownDifference {
       "create the bridge with docker network create, and declare it as external"),
   NO_IPV4(
       refused("networks.enable_ipv4"),
-      "false",
+      "with false",
       "an overlay network always has IPv4; remove the key"),
   MAC_ADDRESS(
       refused("services.mac_address services.networks.mac_address"),
@@ -105,19 +113,19 @@ public enum KnownDifference {
   FIXED_ADDRESS(
       warned("services.networks.ipv4_address"),
       "in an overlay network",
-      "the host cannot reach this address; publish the port on 127.0.0.1, or create the network with docker network create and declare it as external"),
+      "the host cannot reach this address; publish the port on 127.0.0.1, or use an external network from docker network create"),
   GATEWAY(
       warned("networks.ipam.config.gateway"),
       "",
-      "the host does not have this address; reach it by extra_hosts: host.docker.internal:host-gateway, or create the network with docker network create and declare it as external"),
+      "the host lacks this address; use extra_hosts: host.docker.internal:host-gateway, or an external network from docker network create"),
   HOST_PROXY(
       warned("services.network_mode"),
-      "host, beside a mount of docker.sock",
-      "the service cannot reach the addresses that the socket reports for containers of stacks; let it join their networks and publish its ports"),
+      "with host, beside a mount of docker.sock",
+      "the service cannot reach the addresses of other containers of stacks; let it join their networks and publish its ports"),
   DEFAULT_ROUTE(
       warned("services.cap_add services.privileged"),
       "with NET_ADMIN",
-      "the default route is on the last interface, not on eth0; name that one in firewall rules, or use network_mode: bridge"),
+      "the default route is not on eth0; in firewall rules, name the interface that ip route shows, or use network_mode: bridge"),
   PORT_RANGE(
       warned("services.ports.published"),
       "with a range for one target",
@@ -132,8 +140,160 @@ public enum KnownDifference {
       "a swarm cannot store it, so it is mounted from the service's node"),
   LONG_NAME(
       warned("services"),
-      "with a full name above 63 characters",
-      "the name is cut and ends with a digest; in networks, the service has its key as a name");
+      "with a name that is, with the stack's, above 63 characters",
+      "the name is cut and ends with a digest; in networks, the service has its key as a name"),
+
+  OVERLAYS(
+      silent(""),
+      "networks",
+      "they are overlay networks with smaller subnets and a smaller MTU, which plain containers can join. Skep assigns the addresses, and the host has none",
+      "network.Driver",
+      "network.Scope",
+      "network.Attachable",
+      "network.Peers[*].*",
+      "network.Options.com.docker.network.driver.overlay.vxlanid_list",
+      "network.IPAM.Config.Subnet=<address>/*",
+      "network.IPAM.Config.Gateway",
+      "network.IPAM.Config.AuxiliaryAddresses.*_*",
+      "network.Containers.*.IPv4Address=<address>/*",
+      "container.HostConfig.NetworkMode=*_*",
+      "container.HostConfig.NetworkMode=bridge",
+      "container.NetworkSettings.Networks.*.Gateway",
+      "container.NetworkSettings.Networks.*.IPv6Gateway",
+      "container.NetworkSettings.Networks.*.IPPrefixLen",
+      "container.NetworkSettings.Networks.*.IPAMConfig.IPv4Address=<address>"),
+  WAY_OUT(
+      silent(""),
+      "external access",
+      "a separate bridge provides it, except in internal networks, so a container has one more interface",
+      "container.NetworkSettings.Networks.docker_gwbridge.*"),
+  NAME_SERVER(
+      silent(""),
+      "name resolution",
+      "the node answers for the names of services, so docker inspect shows its address and no aliases",
+      "container.HostConfig.Dns",
+      "container.NetworkSettings.Networks.*.Aliases",
+      "container.NetworkSettings.Networks.*.DNSNames",
+      "container.NetworkSettings.Networks.*.Links"),
+  MORE_NAMES(
+      silent(""),
+      "names of services",
+      "all containers can resolve the alias of a link, and a service that has exited keeps its names"),
+  SECOND_NAME_SERVER(
+      silent("networks.internal"),
+      "",
+      "on older engines, a task with only internal networks has a second name server in /etc/resolv.conf"),
+  TASK_NAMES(
+      silent(""),
+      "names of containers",
+      "a container is named after its task. Compose's name for it resolves in its networks, and commands accept it",
+      "container.Name",
+      "network.Containers.*.Name"),
+  LABELS(
+      silent(""),
+      "labels",
+      "objects also have the labels of Swarm and Skep. They lack those by which Compose manages its own objects, so that it leaves them alone",
+      "container.Config.Labels.com.docker.swarm.*",
+      "container.Config.Labels.io.skep.*",
+      "*.Labels.com.docker.stack.namespace",
+      "*.Labels.com.docker.compose.config-hash",
+      "*.Labels.com.docker.compose.version",
+      "container.Config.Labels.com.docker.compose.oneoff",
+      "container.Config.Labels.com.docker.compose.depends_on",
+      "container.Config.Labels.com.docker.compose.image*",
+      "container.Config.Labels.com.docker.compose.project.*",
+      "network.Labels.com.docker.compose.network",
+      "network.Labels.com.docker.compose.project"),
+  RESTARTS(
+      silent(""),
+      "restarts",
+      "Skep restarts a container, so the engine has no restart policy for it. A one-off service does not run again when you deploy unchanged files",
+      "container.HostConfig.RestartPolicy.*"),
+  IMAGE_NAMES(
+      silent(""),
+      "names of images",
+      "they always have a tag, and a build has a tag of its own",
+      "container.Config.Image"),
+  SPELLED_DEFAULTS(
+      silent(""),
+      "defaults",
+      "a container is created as by Swarm, without attached output and with the default isolation spelled out. That has no effect",
+      "container.Config.AttachStdout",
+      "container.Config.AttachStderr",
+      "container.HostConfig.Isolation=default"),
+  MESH(
+      silent("services.ports"),
+      "",
+      "the routing mesh publishes them, so the engine does not list them",
+      "container.HostConfig.PortBindings.*",
+      "container.NetworkSettings.Ports.*"),
+  MOUNT_NOTATION(
+      silent("services.volumes services.tmpfs"),
+      "",
+      "the same mounts are sent to the engine in another notation",
+      "container.HostConfig.Binds",
+      "container.HostConfig.Tmpfs.*",
+      "container.HostConfig.Mounts[*].Type",
+      "container.HostConfig.Mounts[*].Source",
+      "container.HostConfig.Mounts[*].Target",
+      "container.HostConfig.Mounts[*].ReadOnly",
+      "container.HostConfig.Mounts[*].BindOptions.CreateMountpoint",
+      "container.HostConfig.Mounts[*].BindOptions.Propagation=rprivate",
+      "container.HostConfig.Mounts[*].VolumeOptions.Labels.*",
+      "container.HostConfig.Mounts[*].VolumeOptions.DriverConfig.*",
+      "container.Mounts[*].Mode"),
+  TMPFS_MOUNTS(
+      silent("services.volumes.tmpfs"),
+      "",
+      "the engine does not list the tmpfs among the mounts",
+      "container.Mounts[*].*",
+      "container.HostConfig.Mounts[*].TmpfsOptions.*"),
+  IMAGE_MOUNTS(
+      silent("services.volumes.image"),
+      "",
+      "a mount of an image that the stack builds names the deployed build",
+      "container.Mounts[*].Name"),
+  ANONYMOUS_VOLUMES(
+      silent("services.volumes services.volumes_from"),
+      "with an anonymous volume",
+      "it is named after the slot, and survives the removal of the stack",
+      "container.Mounts[*].Name=<id>",
+      "container.Mounts[*].Name=*.anonymous-*",
+      "container.Mounts[*].Source=*/<id>/_data",
+      "container.Mounts[*].Source=*.anonymous-*"),
+  READ_ONLY_FROM(
+      silent("services.volumes_from"),
+      "with ro",
+      "the volumes are read-only, as the specification says. Compose 5.5 leaves them writable",
+      "container.HostConfig.VolumesFrom",
+      "container.Mounts[*].RW"),
+  VOLUME_LABELS(
+      silent("services.volumes.volume.labels"),
+      "",
+      "the volume gets these labels, which Compose gives only to the mount",
+      "volume.Labels.*"),
+  PAYLOAD_COPIES(
+      silent("services.secrets services.configs"),
+      "",
+      "they are read-only copies in memory, by default readable by every user in the container. A change of the file takes effect with the next deployment",
+      "container.Mounts[*].*",
+      "container.HostConfig.Mounts[*].Type",
+      "container.HostConfig.Mounts[*].Source",
+      "container.HostConfig.Mounts[*].Target",
+      "container.HostConfig.Mounts[*].ReadOnly"),
+  CPU_QUOTA(
+      silent("services.cpu_quota services.cpu_period"),
+      "",
+      "they become the same share of a CPU in the engine's default period",
+      "container.HostConfig.CpuQuota",
+      "container.HostConfig.CpuPeriod",
+      "container.HostConfig.NanoCpus"),
+  EMPTY_ENTRYPOINT(
+      silent("services.entrypoint"),
+      "if empty",
+      "the command becomes the entrypoint, and runs the same process",
+      "container.Config.Cmd",
+      "container.Config.Entrypoint");
 
   /** What the plan does about a difference. */
   public enum Verdict {
@@ -150,16 +310,18 @@ public enum KnownDifference {
 
   private record Subject(Verdict verdict, String keys) {}
 
-  private final Subject subject;
+  private final Verdict verdict;
+  private final String keys;
   private final String when;
   private final String text;
-  private final List<String> fields;
+  private final String fields;
 
   KnownDifference(Subject subject, String when, String text, String... fields) {
-    this.subject = subject;
+    this.verdict = subject.verdict();
+    this.keys = subject.keys();
     this.when = when;
     this.text = text;
-    this.fields = List.of(fields);
+    this.fields = String.join(" ", fields);
   }
 
   private static Subject refused(String keys) {
@@ -184,7 +346,7 @@ public enum KnownDifference {
 
   /** Returns what the plan does about it. */
   public Verdict verdict() {
-    return subject.verdict();
+    return verdict;
   }
 
   /**
@@ -192,7 +354,7 @@ public enum KnownDifference {
    * every stack.
    */
   public List<String> keys() {
-    return subject.keys().isEmpty() ? List.of() : List.of(subject.keys().split(" "));
+    return words(keys);
   }
 
   /** Returns the values for which the keys cause it, in words; empty for all values. */
@@ -210,7 +372,11 @@ public enum KnownDifference {
    * KIND.PATH=VALUE}. A star matches any text.
    */
   public List<String> fields() {
-    return fields;
+    return words(fields);
+  }
+
+  private static List<String> words(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(" "));
   }
 
   /** Returns the entry for a key that the conversion has not read, by the key's last part. */

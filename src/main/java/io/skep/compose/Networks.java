@@ -120,6 +120,11 @@ final class Networks {
           ContainerOption.LOCAL_NETWORKS, network, new LocalNetwork(name, address, names).text());
       return Stream.empty();
     }
+    if (project.isCompose()
+        && !declared.get(key).get("external").flag()
+        && !network.get("driver_opts").isBlank()) {
+      network.get("driver_opts").report(KnownDifference.ENDPOINT_OPTIONS);
+    }
     if (hasFixedAddress(network)) {
       fix(service, network, options);
     }

@@ -42,8 +42,19 @@ final class UnsupportedKeys {
           KnownDifference.GW_PRIORITY,
           KnownDifference.BLOCK_LIMITS);
 
-  /** Keys that only a client can follow, as they name its files. */
-  private static final Set<String> UNRESOLVED = Set.of("env_file", "extends", "include");
+  private static final String UNRESOLVED = "docker compose config resolves it";
+
+  /** Keys that a current Compose does not print, with their remedies. */
+  private static final Map<String, String> NOT_PRINTED =
+      Map.of(
+          "env_file",
+          UNRESOLVED,
+          "extends",
+          UNRESOLVED,
+          "include",
+          UNRESOLVED,
+          "volume_driver",
+          "name the driver in the top-level volumes");
 
   private UnsupportedKeys() {}
 
@@ -54,14 +65,14 @@ final class UnsupportedKeys {
         HARMLESS_IN_STACKS.containsKey(key)
             || IGNORED_IN_STACKS.contains(key)
             || REFUSED_IN_STACKS.contains(key);
-    if (difference == null && !isOfStacks && !UNRESOLVED.contains(key)) {
+    if (difference == null && !isOfStacks && !NOT_PRINTED.containsKey(key)) {
       value.refuse("unknown key", Spelling.meant(key, known).orElse("a key that Skep supports"));
     } else if (value.isBlank()) {
       value.skip();
     } else if (isOfStacks) {
       reportInStack(value);
     } else if (difference == null) {
-      value.refuse("no " + key + "; docker compose config resolves it");
+      value.refuse("no " + key + "; " + NOT_PRINTED.get(key));
     } else if (!project.isCompose() && MILDER_IN_STACKS.contains(difference)) {
       value.ignore(difference.text());
     } else {

@@ -5,17 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.compose.ComposeRefused;
 import io.skep.compose.ComposeStack;
 import io.skep.entity.access.Policy;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.model.stack.StackSpec;
-import io.skep.testbed.ComposeTools;
+import io.skep.testbed.ComposeSchema;
 import io.skep.testbed.Ran;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,32 +115,9 @@ final class SchemaFieldsTest {
 
   @Test
   void everyKeyOfComposeIsListed() throws IOException {
-    String program =
-        Files.readString(
-            ComposeTools.directory().resolve("docker-compose"), StandardCharsets.ISO_8859_1);
-    int start = program.lastIndexOf('{', program.indexOf("\"compose_spec.json\""));
-    JsonNode schema = new ObjectMapper().readTree(program.substring(start));
-    Set<String> keys = new TreeSet<>();
-    collect(schema, schema, "", keys);
-    assertThat(keys).hasSizeGreaterThan(300).isSubsetOf(listed("compose-keys.txt"));
-  }
-
-  private static void collect(JsonNode schema, JsonNode part, String prefix, Set<String> keys) {
-    if (part.has("$ref")) {
-      collect(schema, schema.at(part.path("$ref").asText().substring(1)), prefix, keys);
-    }
-    Stream.concat(
-            Stream.of("oneOf", "anyOf", "allOf", "patternProperties")
-                .flatMap(word -> part.path(word).valueStream()),
-            Stream.of("items", "additionalProperties").map(part::path))
-        .filter(JsonNode::isObject)
-        .forEach(inner -> collect(schema, inner, prefix, keys));
-    part.path("properties")
-        .forEachEntry(
-            (key, inner) -> {
-              keys.add(prefix + key);
-              collect(schema, inner, prefix + key + ".", keys);
-            });
+    assertThat(ComposeSchema.installed().keys())
+        .hasSizeGreaterThan(300)
+        .isSubsetOf(listed("compose-keys.txt"));
   }
 
   static Stream<String> examples() throws IOException {

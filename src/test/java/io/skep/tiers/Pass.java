@@ -25,6 +25,7 @@ enum Pass {
           "e2e.ComposeLifeTest",
           "e2e.EngineRestartTest",
           "e2e.ImageCleanupTest",
+          "e2e.InspectLikeComposeTest",
           "e2e.OneNodeTest",
           "e2e.SecretsTest",
           "e2e.StackTest",

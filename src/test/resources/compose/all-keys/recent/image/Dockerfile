@@ -1,0 +1,3 @@
+FROM busybox AS final
+ARG RELEASE
+RUN mkdir /content && echo "$RELEASE" >/content/release
