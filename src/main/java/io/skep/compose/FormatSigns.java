@@ -88,7 +88,8 @@ public final class FormatSigns {
   /** Whether these are only labels that a plan advises, which must not change a file's meaning. */
   static boolean areAboutData(Collection<String> labels) {
     return !labels.isEmpty()
-        && Set.of(DataHosts.LABEL, DataPolicy.LABEL, AnonymousVolumes.LABEL).containsAll(labels);
+        && Set.of(DataHosts.LABEL, DataPolicy.LABEL, DataPolicy.SHARE_LABEL, AnonymousVolumes.LABEL)
+            .containsAll(labels);
   }
 
   /** Whether a text asks for something of the service, node or task, as Swarm's templates do. */
