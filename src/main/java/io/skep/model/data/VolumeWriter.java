@@ -3,6 +3,8 @@ package io.skep.model.data;
 import io.skep.model.Immutable;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.stack.StackSpec;
 import java.util.Map;
@@ -45,8 +47,8 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   /** Returns the name that its service has in a stack, if {@code docker compose up} has made it. */
   public Optional<String> composeService() {
     return Optional.of(
-            label("com.docker.compose.project") + "_" + label("com.docker.compose.service"))
-        .filter(_ -> service().isEmpty() && label("com.docker.compose.oneoff").equals("False"));
+            ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE)))
+        .filter(_ -> service().isEmpty() && label(ComposeLabels.ONE_OFF).equals("False"));
   }
 
   /** Whether its label allows it any volume, whoever else writes to that. */

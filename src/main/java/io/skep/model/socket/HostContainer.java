@@ -36,7 +36,7 @@ public record HostContainer(
 
   /** Returns the name that its Compose service would have in a stack of the project's name. */
   public String nameInStack() {
-    return label(ComposeLabels.PROJECT) + "_" + label(ComposeLabels.SERVICE).replace('.', '-');
+    return ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE));
   }
 
   /** Whether Compose has made it for this service of a stack, and before the given time. */
