@@ -70,7 +70,7 @@ record Sharing(Project project) {
     for (Reference each : references(service)) {
       options.add(each.option(), each.origin(), each.value());
       if (each.service().isEmpty()) {
-        each.origin().warn("that container must run on the service's node, and be no task");
+        each.origin().warn("that container must run on the service's node");
       }
     }
   }
