@@ -85,6 +85,8 @@ public final class TaskLabels {
    * cannot change, so a container that a later task of its slot reuses only gets that task's name.
    */
   public static Map<String, String> current(String container, Map<String, String> labels) {
+    Map<String, String> current = new TreeMap<>(labels);
+    current.remove(FIRST_TASK_ID); // It names a folder of the node, so no spec or image may set it.
     String first = labels.getOrDefault(TASK_NAME, "");
     String slot = first.substring(0, first.lastIndexOf('.') + 1);
     if (slot.isEmpty()
@@ -92,9 +94,8 @@ public final class TaskLabels {
         || !labels.containsKey(ComposeService.LABEL)
         || !container.startsWith(slot)
         || !container.substring(slot.length()).matches("[a-z0-9]+")) {
-      return labels;
+      return current;
     }
-    Map<String, String> current = new TreeMap<>(labels);
     current.put(FIRST_TASK_ID, first.substring(slot.length()));
     current.put(TASK_ID, container.substring(slot.length()));
     current.put(TASK_NAME, container);
