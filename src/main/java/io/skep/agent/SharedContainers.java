@@ -10,6 +10,7 @@ import io.skep.protocol.AssignedTask;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -51,12 +52,16 @@ record SharedContainers(Engine engine) {
   }
 
   private Optional<String> serviceWith(AssignedTask task, String name) {
-    return engine
-        .list(Map.of(TaskLabels.COMPOSE_NAME, name, TaskLabels.NODE_ID, task.nodeId().value()))
-        .stream()
-        .findFirst()
-        .filter(_ -> engine.inspect(name).filter(it -> runsSince(it, null)).isEmpty())
-        .map(container -> container.label(TaskLabels.SERVICE_NAME));
+    List<String> services =
+        engine
+            .list(Map.of(TaskLabels.COMPOSE_NAME, name, TaskLabels.NODE_ID, task.nodeId().value()))
+            .stream()
+            .map(container -> container.label(TaskLabels.SERVICE_NAME))
+            .distinct()
+            .toList();
+    return services.size() == 1 && engine.inspect(name).filter(it -> runsSince(it, null)).isEmpty()
+        ? Optional.of(services.getFirst())
+        : Optional.empty();
   }
 
   /** Whether the task lives in a namespace of another container. */

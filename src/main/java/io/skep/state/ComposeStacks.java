@@ -118,6 +118,16 @@ public record ComposeStacks(SwarmView view) {
         .toList();
   }
 
+  /** Whether several services have a container of this name, as two stacks of one file may. */
+  public boolean isShared(String name) {
+    return tasksNamed(name).stream()
+            .flatMap(id -> view.task(id).stream())
+            .map(task -> task.value().serviceId())
+            .distinct()
+            .count()
+        > 1;
+  }
+
   /**
    * Returns the service that has taken the place of a container of Compose, for as long as that
    * service exists. The view keeps only the latest deployments, and those name only the containers

@@ -130,6 +130,19 @@ final class ComposeHabitsTest {
   }
 
   @Test
+  void aNameThatTwoStacksHaveMeansNeither() throws IOException {
+    Path other = Files.createDirectories(host.folder().resolve("test")).resolve("compose.yaml");
+    Files.writeString(
+        other,
+        "services: {db: {image: busybox, container_name: inn-database, command: sleep 999, init: true}}");
+    daemon.skep("deploy", "-c", other.toString(), "--resolve-image=never", "test").orThrow();
+    for (String command : List.of("exec inn-database true", "stop inn-database")) {
+      assertThat(docker.run(command.split(" ")).err()).contains("several services have it");
+    }
+    assertThat(docker("exec inn_db.1 cat /d/index.html")).isEqualTo("rooms");
+  }
+
+  @Test
   void theOldNamesMeanTheTasks() {
     String db = task("db");
     assertThat(docker("exec inn-database hostname")).isEqualTo(db);

@@ -1,7 +1,9 @@
 package io.skep.api.exec;
 
 import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.model.display.PlainText;
 import io.skep.model.socket.HostContainer;
 import io.skep.state.ComposeStacks;
 import io.skep.state.SwarmView;
@@ -38,7 +40,7 @@ public final class ContainerNames {
   public Optional<TaskContainer> task(SwarmView view, String asked) {
     Optional<TaskContainer> named = TaskContainer.named(view, asked, engines::isLocal);
     if (named.isPresent()) {
-      return named.filter(it -> !isOfPlainContainer(asked, it.name(), false));
+      return named.filter(it -> isMeant(asked, it.name(), isShared(view, asked), false));
     }
     return TaskContainer.withId(view, asked, engines::isLocal)
         .filter(
@@ -70,7 +72,35 @@ public final class ContainerNames {
             : isWorker() && !ID.matcher(asked).matches()
                 ? local.tasks().named(asked).map(it -> new Meant(it.id(), it.name(), ""))
                 : Optional.empty();
-    return task.filter(it -> !isOfPlainContainer(asked, it.name(), removes));
+    return task.filter(
+        it ->
+            isMeant(
+                asked,
+                it.name(),
+                view != null ? isShared(view, asked) : local.tasks().isShared(asked),
+                removes));
+  }
+
+  /**
+   * Whether the name means the task that was found for it.
+   *
+   * @throws ApiException 409 if it could mean the containers of several services
+   */
+  private boolean isMeant(String asked, String taskName, boolean isShared, boolean removes) {
+    if (isOfPlainContainer(asked, taskName, removes)) {
+      return false;
+    }
+    if (isShared) {
+      throw new ApiException(
+          409,
+          "container name %s: several services have it (expected: a slot, such as STACK_SERVICE.1)"
+              .formatted(PlainText.quoted(asked)));
+    }
+    return true;
+  }
+
+  private static boolean isShared(SwarmView view, String asked) {
+    return new ComposeStacks(view).isShared(asked);
   }
 
   private Meant meant(SwarmView view, TaskContainer task) {

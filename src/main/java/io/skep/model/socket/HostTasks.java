@@ -17,6 +17,16 @@ public record HostTasks(List<HostContainer> containers) {
         .max(Comparator.comparing(HostContainer::running).thenComparing(HostContainer::created));
   }
 
+  /** Whether several services have a container of this name. */
+  public boolean isShared(String asked) {
+    return containers.stream()
+            .filter(each -> each.isTaskCalled(asked))
+            .map(HostContainer::service)
+            .distinct()
+            .count()
+        > 1;
+  }
+
   /** Returns the service that has taken the place of a container of Compose. */
   public Optional<String> successorOf(HostContainer old) {
     return containers.stream()
