@@ -112,6 +112,11 @@ final class ComposeLifeTest {
       host.docker().ok("restart", container("app 1"));
       starts.merge("app 1", 1, Integer::sum);
       check("docker restart");
+      if (daemon != null) {
+        await()
+            .untilAsserted(
+                () -> assertThat(Files.readAllLines(followed)).hasSize(4).endsWith("start 4"));
+      }
 
       String stopped = container("pair 2");
       host.docker().ok("stop", stopped);

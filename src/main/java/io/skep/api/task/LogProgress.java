@@ -21,6 +21,10 @@ final class LogProgress {
   /** The tasks whose node has answered with an error. */
   private final Set<TaskId> refused = new HashSet<>();
 
+  private record Paused(long pid, LogOptions rest) {}
+
+  private final Map<TaskId, Paused> paused = new HashMap<>();
+
   /** Returns what to read of a task's log now; empty if it is being read, or has ended. */
   Optional<LogOptions> open(TaskId task, LogOptions atFirst) {
     return opened.add(task) ? Optional.of(atFirst) : Optional.ofNullable(resumable.remove(task));
@@ -42,6 +46,20 @@ final class LogProgress {
   /** Lets an interrupted log be opened again. */
   void resume(TaskId task, LogOptions rest) {
     resumable.put(task, rest);
+  }
+
+  /** Lets a log be opened again when its container has another process, as after docker restart. */
+  void resumeAfter(TaskId task, long pid, LogOptions rest) {
+    paused.put(task, new Paused(pid, rest));
+  }
+
+  /** Takes note of the first process that the task's container has now; 0 for none. */
+  void noteProcess(TaskId task, long pid) {
+    Paused log = paused.get(task);
+    if (log != null && log.pid() != pid) {
+      paused.remove(task);
+      resume(task, log.rest());
+    }
   }
 
   /**

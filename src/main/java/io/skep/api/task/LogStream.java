@@ -6,6 +6,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.TaskState;
 import io.skep.protocol.ByteBatches;
 import io.skep.protocol.LogLine;
@@ -142,6 +143,7 @@ final class LogStream implements ViewListener {
     for (TaskId id : wanted.tasks().apply(view)) {
       Versioned<Task> entry = view.tasks().get(id);
       if (!over && entry != null && hasStarted(entry.value())) {
+        progress.noteProcess(id, entry.value().status().pid());
         progress
             .open(id, first ? request.options() : request.fromItsStart())
             .ifPresent(options -> next.add(new Next(id, entry.value(), options)));
@@ -226,10 +228,12 @@ final class LogStream implements ViewListener {
     private final LogOptions options;
     private final @Nullable NodeId node;
     private final String origin;
+    private final Task task;
     private volatile @Nullable Instant last;
 
     TaskSink(Next next) {
       this.id = next.id();
+      this.task = next.task();
       this.options = next.options();
       this.node = next.task().nodeId();
       this.origin =
@@ -251,7 +255,22 @@ final class LogStream implements ViewListener {
 
     @Override
     public void end(@Nullable String error) {
-      ended(() -> progress.ended(id, error == null ? null : error + place()));
+      boolean mayGoOn = request.follow() && error == null && ComposeService.is(task.spec());
+      ended(
+          () -> {
+            progress.ended(id, error == null ? null : error + place());
+            if (mayGoOn) {
+              progress.resumeAfter(id, task.status().pid(), rest());
+            }
+          });
+      if (mayGoOn) {
+        lookSoon();
+      }
+    }
+
+    private LogOptions rest() {
+      Instant time = last;
+      return time == null ? options : request.after(time);
     }
 
     private String place() {
@@ -265,8 +284,7 @@ final class LogStream implements ViewListener {
     public void interrupted(String why) {
       ended(() -> progress.interrupted(id, why));
       if (request.follow()) {
-        Instant time = last;
-        LogOptions rest = time == null ? options : request.after(time);
+        LogOptions rest = rest();
         CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS, openers)
             .execute(() -> resume(id, rest));
       }
