@@ -22,12 +22,15 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
 import io.skep.model.socket.HostContainer;
 import io.skep.model.socket.LabelFilter;
 import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.PortConfig;
 import io.skep.state.ComposeStacks;
 import io.skep.state.Endpoints;
+import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -124,27 +127,30 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     ObjectNode labels = entry.withObject("/Labels", JsonNode.OverwriteMode.ALL, true);
     stacks.labels(task).orElseThrow().forEach(labels::put);
     ArrayNode ports = entry.withArray("/Ports", JsonNode.OverwriteMode.ALL, true);
+    PublishLabels publishing = PublishLabels.of(ReadableViews.labels(stacks.view(), task));
     stacks.view().shared().addresses().of(task.serviceId()).stream()
         .flatMap(addresses -> addresses.ports().stream())
         .filter(Endpoints::isIngress)
-        .forEach(port -> publish(ports, port));
+        .forEach(port -> publish(ports, port, publishing.scope(port)));
     return entry;
   }
 
   /** The engine knows nothing of the routing mesh, and lists such a port as only exposed. */
-  private static void publish(ArrayNode ports, PortConfig port) {
+  private static void publish(ArrayNode ports, PortConfig port, PublishScope scope) {
     String protocol = Objects.requireNonNullElse(port.protocol(), "tcp");
     ports.removeIf(
         it ->
             !it.has("PublicPort")
                 && it.path("PrivatePort").asLong() == port.targetPort()
                 && it.path("Type").asText().equals(protocol));
-    ports
-        .addObject()
-        .put("IP", "0.0.0.0")
-        .put("PrivatePort", port.targetPort())
-        .put("PublicPort", port.publishedPort())
-        .put("Type", protocol);
+    for (String block : scope.blocks()) {
+      ports
+          .addObject()
+          .put("IP", block.replaceFirst("/.*", ""))
+          .put("PrivatePort", port.targetPort())
+          .put("PublicPort", port.publishedPort())
+          .put("Type", protocol);
+    }
   }
 
   private static List<JsonNode> entries(EngineClient.Answer answer) {
