@@ -126,6 +126,20 @@ final class ImageChoiceTest {
     assertThat(refusal(NEXT)).startsWith("s_web: ").contains(words, reason, "no node has it");
   }
 
+  /** The task was stopped, and its successor was rejected for lack of the image. */
+  @Test
+  void aServiceThatMustMoveTakesItsImageAlong() {
+    String on = "web: {image: shop, deploy: {placement: {constraints: ['node.hostname==%s']}}}";
+    bench.kept = new KeptImages(true, true, false);
+    bench.build("m1", ONE);
+    bench.put("n1", image("shop:latest", ONE, 1, false, false));
+    stacks.deploy(on.formatted("n1"));
+    assertThat(bench.image()).isEqualTo("shop:latest");
+    bench.kept = COMPOSE;
+    assertThat(planned(on.formatted("n1"))).isEqualTo("no change");
+    assertThat(planned(on.formatted("n2"))).isEqualTo(ONE.reference());
+  }
+
   @Test
   void whatOnlyTheNodesCanPullIsNotRefused() {
     runFromTheRegistry();

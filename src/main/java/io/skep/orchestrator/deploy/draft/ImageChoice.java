@@ -231,7 +231,9 @@ final class ImageChoice {
     boolean isNowhere = image.builds().isNowhere();
     List<NodeId> lacking = image.builds().lacking(image.builds().eligible());
     List<NodeId> endangered =
-        image.hasName() ? List.of() : image.builds().lacking(image.tasksNodes());
+        image.moves() && lacking.containsAll(image.builds().eligible())
+            ? lacking
+            : image.hasName() ? List.of() : image.builds().lacking(image.tasksNodes());
     String advice =
         (image.shunsRegistry() ? "" : registry.remedy())
             + orBuild()

@@ -330,9 +330,15 @@ final class ServiceImage {
     return !tasks.isEmpty() && tasks.stream().allMatch(task -> builds().isRunBy(task, build));
   }
 
-  /** Further tasks may land on nodes without the image. */
+  /** Whether tasks may land on nodes without the image: further ones, or those that must move. */
   private boolean grows() {
     return present != null
-        && declared.replicas().orElse(0L) > Math.max(1, present.spec().replicas().orElse(0L));
+        && (moves()
+            || declared.replicas().orElse(0L) > Math.max(1, present.spec().replicas().orElse(0L)));
+  }
+
+  /** Whether its constraints rule out a node on which a task runs. */
+  boolean moves() {
+    return !nodes.eligible(declared).containsAll(tasksNodes());
   }
 }
