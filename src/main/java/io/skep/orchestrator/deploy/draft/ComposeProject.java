@@ -187,7 +187,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
     }
   }
 
-  /** The stack starts from the images, so only what is in volumes and directories comes along. */
+  /**
+   * The stack starts from the images, so only what is in volumes and directories comes along. The
+   * advice has the container's ID, as its name will mean the task.
+   */
   private void checkOwnFiles(Placed placed) {
     FoundContainer container = placed.container();
     Objects.requireNonNull(nodes.answers().found().get(placed.node())).files().stream()
@@ -196,8 +199,8 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
             files ->
                 remarks.warn(
                     "container " + container.name(),
-                    "%s, which the stack does not get; if they matter, copy them into a volume with docker cp"
-                        .formatted(words(files))));
+                    "%s, which the stack does not get; if they matter, copy them into a volume with docker cp %.12s:PATH"
+                        .formatted(words(files), container.id())));
   }
 
   private static String words(Inventory.OwnFiles files) {
