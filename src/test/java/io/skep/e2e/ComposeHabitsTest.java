@@ -40,7 +40,7 @@ final class ComposeHabitsTest {
           image: busybox
           command: [sh, -c, "echo web on $$(hostname); exec httpd -f"]
           stop_signal: SIGKILL
-          ports: ["8081:80"]
+          ports: ["127.0.0.1:8081:80"]
           depends_on: [db]
         tool:
           image: busybox
@@ -143,9 +143,19 @@ final class ComposeHabitsTest {
   }
 
   @Test
+  void theContainerOfAStoppedServiceIsNotStartedByItself() {
+    daemon.skep("stop", "inn").orThrow();
+    assertThat(docker.run("start", "inn-database").err()).contains("skep start inn_db");
+    daemon.skep("start", "inn_db").orThrow();
+    assertThat(docker("exec inn-database cat /d/index.html")).isEqualTo("rooms");
+  }
+
+  @Test
   void theOldNamesMeanTheTasks() {
     String db = task("db");
     assertThat(docker("exec inn-database hostname")).isEqualTo(db);
+    assertThat(docker("run --rm --network inn_default busybox wget -qO- http://db/"))
+        .isEqualTo("rooms");
     assertThat(docker("logs inn-web-1")).isEqualTo("web on " + task("web"));
     assertThat(docker("ps -q --filter name=^/inn-database$")).isEqualTo(db);
     assertThat(docker("run --rm --volumes-from inn-database:ro busybox cat /d/index.html"))
@@ -203,7 +213,7 @@ final class ComposeHabitsTest {
                             .orThrow()
                             .lines())
                     .containsExactly("inn-database,db,running,healthy", "inn-web-1,web,running,"));
-    assertThat(compose("port web 80").orThrow()).contains(":8081");
+    assertThat(compose("port web 80").orThrow()).contains("127.0.0.1:8081");
     assertThat(compose("exec -T db hostname").orThrow()).contains(db);
     assertThat(compose("logs").orThrow())
         .containsPattern("inn-database +\\| db on " + db)

@@ -1,7 +1,6 @@
 package io.skep.api.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
@@ -21,6 +20,7 @@ import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.ComposeStacks;
 import io.skep.state.ReadableViews;
+import io.skep.state.Versioned;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ record ProjectChanges(
   /** Compose passes over a 409 for a volume or an image, and exits with 0. */
   private static final int REFUSED = 403;
 
-  /** Returns the refusal; empty to pass the request on, perhaps with other networks. */
+  /** Returns the refusal; empty to pass the request on. */
   Optional<ApiResponse> refusal() throws IOException {
     List<String> path = request.target().segments();
     String method = request.head().method();
@@ -111,26 +111,16 @@ record ProjectChanges(
         || !container.path("Labels").path(ComposeLabels.ONE_OFF).asText().equals("True")) {
       return refuse(ComposeChange.CREATE, stack);
     }
-    // The engine may still have the project's bridge, which has the name of the stack's network.
-    JsonNode endpoints = container.at("/NetworkingConfig/EndpointsConfig");
-    for (var each : stacks.view().shared().networks().entrySet()) {
-      Network network = each.getValue().value();
-      boolean isFirst = container.at("/HostConfig/NetworkMode").asText().equals(network.name());
-      if (!network.spec().spans() || !(isFirst || endpoints.has(network.name()))) {
-        continue;
-      }
-      if (!network.spec().attachable()) {
-        return refuse(ComposeChange.JOIN_NETWORK, stack);
-      }
-      if (isFirst) {
-        container.withObject("/HostConfig").put("NetworkMode", each.getKey().value());
-      }
-      if (endpoints instanceof ObjectNode named && named.has(network.name())) {
-        named.set(each.getKey().value(), named.remove(network.name()));
-      }
-    }
-    request.replaceBody(container);
-    return Optional.empty();
+    boolean isShutOut =
+        stacks.view().shared().networks().values().stream()
+            .map(Versioned::value)
+            .filter(network -> network.spec().spans() && !network.spec().attachable())
+            .map(Network::name)
+            .anyMatch(
+                name ->
+                    container.at("/HostConfig/NetworkMode").asText().equals(name)
+                        || container.at("/NetworkingConfig/EndpointsConfig").has(name));
+    return isShutOut ? refuse(ComposeChange.JOIN_NETWORK, stack) : Optional.empty();
   }
 
   private Optional<ApiResponse> refuse(ComposeChange change, Optional<String> project) {

@@ -304,7 +304,7 @@ public record SocketGate(
               lost.words()
                   + ", and this container would get an empty one in place of a service's data; see skep data volumes";
           case VolumeGate.SecondWriter(String volume, VolumeWriter other) ->
-              "container %s already runs this program on volume %s, and a second one can ruin its files"
+              "container %s already runs this program on volume %s, and a second one can ruin its files; try again when it has stopped"
                   .formatted(other.container(), volume);
         };
     throw refusal(why);

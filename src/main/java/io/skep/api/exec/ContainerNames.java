@@ -3,10 +3,16 @@ package io.skep.api.exec;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.entity.service.Service;
+import io.skep.model.Immutable;
+import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.socket.HostContainer;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.state.ComposeStacks;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -127,6 +133,38 @@ public final class ContainerNames {
                 old.isOfCompose() && isWorker()
                     ? local.tasks().successorOf(old)
                     : Optional.empty());
+  }
+
+  /** Returns the service of a task's container if {@code skep stop} has stopped it. */
+  Optional<String> stoppedService(String asked) {
+    return view()
+        .flatMap(view -> task(view, asked).flatMap(it -> view.service(it.task().serviceId())))
+        .map(Versioned::value)
+        .filter(Service::isStopped)
+        .map(Service::name);
+  }
+
+  /**
+   * Returns the ID of a stack's network while the engine still has the project's bridge of that
+   * name. The engine would put a new container into the bridge, where nothing runs any more.
+   */
+  Optional<String> networkInPlaceOf(String name) {
+    return view().stream()
+        .flatMap(view -> view.shared().networks().entrySet().stream())
+        .filter(each -> each.getValue().value().name().equals(name))
+        .filter(
+            each -> {
+              String stack =
+                  Immutable.sortedOrEmpty(each.getValue().value().spec().labels())
+                      .get(ServiceSpec.STACK_LABEL);
+              return stack != null
+                  && stack.equals(
+                      local
+                          .labelsAt("/networks/" + UrlText.encode(name))
+                          .get(ComposeLabels.PROJECT));
+            })
+        .map(each -> each.getKey().value())
+        .findFirst();
   }
 
   private Optional<SwarmView> view() {

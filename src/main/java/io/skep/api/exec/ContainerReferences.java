@@ -50,6 +50,9 @@ public record ContainerReferences(ContainerNames names) {
           inPath(request, path);
         } else if (route.matches("POST networks/[^/]+/(dis)?connect")) {
           inConnection(request);
+          if (path.getLast().equals("connect")) {
+            names.networkInPlaceOf(path.get(1)).ifPresent(id -> request.pin(1, id));
+          }
         }
       }
     }
@@ -59,11 +62,24 @@ public record ContainerReferences(ContainerNames names) {
     String operation = path.size() > 2 ? path.get(2) : request.head().method();
     Optional<String> task = id(path.get(1), Set.of("DELETE", "rename").contains(operation), 404);
     task.ifPresent(id -> request.pin(1, id));
-    if (task.isEmpty() && Set.of("start", "restart").contains(operation)) {
+    if (Set.of("start", "restart").contains(operation)) {
       names
-          .successorOf(path.get(1))
-          .ifPresent(service -> request.answerWith(takenOver(path.get(1), service)));
+          .stoppedService(path.get(1))
+          .map(ContainerReferences::stopped)
+          .or(
+              () ->
+                  task.isPresent()
+                      ? Optional.empty()
+                      : names
+                          .successorOf(path.get(1))
+                          .map(service -> takenOver(path.get(1), service)))
+          .ifPresent(request::answerWith);
     }
+  }
+
+  private static ApiResponse stopped(String service) {
+    return ApiResponse.error(
+        409, "service %1$s is stopped; to start it, run 'skep start %1$s'".formatted(service));
   }
 
   private static ApiResponse takenOver(String container, String service) {
@@ -87,7 +103,16 @@ public record ContainerReferences(ContainerNames names) {
     if (!(body.path("HostConfig") instanceof ObjectNode config)) {
       return;
     }
-    ObjectNode sent = config.deepCopy();
+    JsonNode sent = body.deepCopy();
+    names
+        .networkInPlaceOf(config.path("NetworkMode").asText())
+        .ifPresent(id -> config.put("NetworkMode", id));
+    if (body.at("/NetworkingConfig/EndpointsConfig") instanceof ObjectNode endpoints) {
+      for (String name :
+          endpoints.propertyStream().map(Map.Entry::getKey).limit(MAX_NAMES).toList()) {
+        names.networkInPlaceOf(name).ifPresent(id -> endpoints.set(id, endpoints.remove(name)));
+      }
+    }
     for (String field : NAMESPACES) {
       String mode = config.path(field).asText();
       if (mode.startsWith(JOINED)) {
@@ -105,7 +130,7 @@ public record ContainerReferences(ContainerNames names) {
         }
       }
     }
-    if (!config.equals(sent)) {
+    if (!body.equals(sent)) {
       request.replaceBody(body);
     }
   }
