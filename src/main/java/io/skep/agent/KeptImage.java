@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  * earlier containers, since anybody may have moved the tag on the node. Its methods block.
  */
 record KeptImage(Engine engine, AssignedTask task) {
-  /** Whether the task's image is to be pulled. */
+  /** Whether the task's image is to be pulled. A restart never gets a newer one. */
   boolean needsPull() {
     return switch (policy()) {
-      case ALWAYS -> ImagePuller.mayDiffer(engine, name());
+      case ALWAYS -> isRestart() ? !engine.hasImage(name()) : ImagePuller.mayDiffer(engine, name());
       case MISSING, TAKEN_OVER -> !engine.hasImage(chosen());
       case NEVER -> false;
     };
@@ -83,11 +83,10 @@ record KeptImage(Engine engine, AssignedTask task) {
 
   /** A restart counts as a forced update, but goes on with the image from before it. */
   private Optional<String> earlier() {
-    boolean isRestart = RestartLabel.marks(task.serviceLabels(), task.spec());
     return engine.list(Map.of(TaskLabels.SERVICE_ID, task.serviceId().value())).stream()
         .filter(
             each ->
-                isRestart
+                isRestart()
                     ? each.label(TaskLabels.KEPT_IMAGE).startsWith(name() + " ")
                     : each.label(TaskLabels.KEPT_IMAGE).equals(mark()))
         .map(ContainerSummary::image)
@@ -98,6 +97,10 @@ record KeptImage(Engine engine, AssignedTask task) {
   /** A forced update starts afresh, which is the way to an image that was built on the node. */
   private String mark() {
     return name() + " " + task.spec().forceUpdate();
+  }
+
+  private boolean isRestart() {
+    return RestartLabel.marks(task.serviceLabels(), task.spec());
   }
 
   private PullPolicy policy() {

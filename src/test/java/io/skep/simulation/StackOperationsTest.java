@@ -100,6 +100,9 @@ class StackOperationsTest {
         .allMatch(task -> RestartLabel.marks(task.serviceLabels(), task.spec()));
     assertThat(draft(SHOP).changes().any()).isFalse();
     assertThat(bench.undo(release).problems()).isEmpty();
+
+    bench.edit("db", spec -> spec.withImage("web:2"));
+    assertThat(bench.service("db").spec().label(RestartLabel.LABEL)).isEmpty();
   }
 
   @Test

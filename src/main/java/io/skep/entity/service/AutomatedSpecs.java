@@ -8,6 +8,7 @@ import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Replicated;
+import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -68,6 +69,10 @@ public final class AutomatedSpecs {
 
   /** Returns the spec that takes effect with an update; the present one if it asks for no other. */
   public static ServiceSpec updated(Service service, UpdateService update) {
+    return RestartLabel.inUpdate(service.spec(), merged(service, update));
+  }
+
+  private static ServiceSpec merged(Service service, UpdateService update) {
     ServiceSpec now = service.spec();
     if (!isAutomated(update.spec()) && !meetsRebalance(service, update)) {
       return update.spec();

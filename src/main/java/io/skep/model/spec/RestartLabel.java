@@ -39,6 +39,22 @@ public final class RestartLabel {
             .withLabel(LABEL, Long.toString(now.forceUpdate()));
   }
 
+  /**
+   * Returns the spec of an update, without the label if it changes more of a task than a restart,
+   * so that its tasks pull again. A service that keeps its image needs the label to find that.
+   */
+  public static ServiceSpec inUpdate(ServiceSpec now, ServiceSpec next) {
+    TaskSpec was = now.taskTemplate();
+    TaskSpec task = next.taskTemplate();
+    return next.label(LABEL).isEmpty()
+            || was == null
+            || task == null
+            || PullPolicy.of(task).orElse(PullPolicy.ALWAYS) != PullPolicy.ALWAYS
+            || was.withForceUpdate(task.forceUpdate()).equals(task)
+        ? next
+        : next.withoutLabel(LABEL);
+  }
+
   /** Whether the last forced update of a service with these labels and this task was a restart. */
   public static boolean marks(Map<String, String> serviceLabels, TaskSpec task) {
     return Long.toString(task.forceUpdate()).equals(serviceLabels.get(LABEL));
