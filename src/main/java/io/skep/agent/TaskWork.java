@@ -7,19 +7,16 @@ import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.agent.engine.ProjectLabels;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
-import io.skep.model.image.PinnedImage;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;
 import io.skep.protocol.AssignedTask;
@@ -133,7 +130,8 @@ final class TaskWork {
     }
     String made;
     try {
-      ContainerRequest request = completion.apply(request(task));
+      ContainerRequest request =
+          completion.apply(new ContainerRequests(engine, files, sockets).of(task));
       made = engine.create(networks.trouble().isPresent() ? request.alone() : request);
     } catch (TemplateException e) {
       files.delete(task);
@@ -153,44 +151,6 @@ final class TaskWork {
         : task.met().overlays().stream()
             .flatMap(overlay -> networks.obstacle(overlay.network()).stream())
             .findFirst();
-  }
-
-  /**
-   * Refuses a mount of an image that a task could not run. A pinned image that the spec names
-   * without a template passes, as the managers have checked the right to it.
-   */
-  private void requireMountable(ContainerSpec asked, @Nullable List<Mount> mounts) {
-    List<Mount> literal = Objects.requireNonNullElse(asked.mounts(), List.of());
-    for (Mount mount : Objects.requireNonNullElse(mounts, List.<Mount>of())) {
-      String source = String.valueOf(mount.source());
-      boolean isJudged =
-          PinnedImage.isTag(ImageName.familiar(source))
-              && literal.stream().anyMatch(it -> it.isImage() && source.equals(it.source()));
-      if (mount.isImage() && !isJudged) {
-        var _ =
-            engine.runnable(
-                PinnedImage.of(source).isPresent() ? source.replaceFirst("@.*", "") : source);
-      }
-    }
-  }
-
-  /** Expands the templates, and provides the socket and the files that the container mounts. */
-  private ContainerRequest request(AssignedTask task) {
-    ContainerSpec expanded =
-        new KeptImage(engine, task).applied(TaskTemplates.spec(task, spec(task)));
-    List<Mount> mounts =
-        new SlotVolumes(engine)
-            .named(
-                task,
-                sockets.mounts(task, expanded).stream()
-                    .map(it -> ProjectLabels.addTo(it, task))
-                    .toList());
-    requireMountable(spec(task), mounts);
-    return ContainerRequest.of(
-            task,
-            expanded.expanded(expanded.hostname(), expanded.env(), mounts),
-            files.write(task, expanded, engine::confinement))
-        .with(new SharedContainers(engine).resolved(task));
   }
 
   /** Tasks with a container whose secrets and configs were lost when the host restarted. */
@@ -508,7 +468,7 @@ final class TaskWork {
     return nanos == null ? DEFAULT_GRACE : Duration.ofNanos(nanos);
   }
 
-  private static ContainerSpec spec(AssignedTask task) {
+  static ContainerSpec spec(AssignedTask task) {
     return Objects.requireNonNull(task.spec().containerSpec(), "refused before");
   }
 

@@ -48,8 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Docker Engine, reached over a unix socket or TCP. Thread-safe. */
@@ -416,38 +414,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public List<ContainerSummary> list(Map<String, @Nullable String> labels) {
-    String wanted =
-        labels.entrySet().stream()
-            .map(label -> text(label.getKey(), label.getValue()))
-            .collect(Collectors.joining(",", "{\"label\":[", "]}"));
-    String task = labels.get(TaskLabels.TASK_ID);
-    if (task == null) {
-      return list(wanted);
-    }
-    // The engine knows only the first task of a reused container by label.
-    return Stream.of(wanted, EngineNetworks.filter("name", "\\." + task + "$"))
-        .map(
-            filter ->
-                list(filter).stream()
-                    .filter(it -> it.label(TaskLabels.TASK_ID).equals(task))
-                    .toList())
-        .filter(found -> !found.isEmpty())
-        .findFirst()
-        .orElse(List.of());
-  }
-
-  private List<ContainerSummary> list(String filters) {
-    return api.get("/containers/json", QueryString.of("all", 1).and("filters", filters))
-        .valueStream()
-        .map(ContainerReader::listed)
-        .toList();
-  }
-
-  private static String text(String key, @Nullable String value) {
-    return EngineApi.JSON
-        .getNodeFactory()
-        .textNode(value == null ? key : key + "=" + value)
-        .toString();
+    return new ContainerLists(api).list(labels);
   }
 
   @Override

@@ -1,0 +1,47 @@
+package io.skep.agent.docker;
+
+import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.TaskLabels;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the containers of the engine by their {@linkplain TaskLabels#current current} labels. */
+record ContainerLists(EngineApi api) {
+  List<ContainerSummary> list(Map<String, @Nullable String> labels) {
+    String wanted =
+        labels.entrySet().stream()
+            .map(label -> text(label.getKey(), label.getValue()))
+            .collect(Collectors.joining(",", "{\"label\":[", "]}"));
+    String task = labels.get(TaskLabels.TASK_ID);
+    if (task == null) {
+      return list(wanted);
+    }
+    // The engine knows only the first task of a reused container by label.
+    return Stream.of(wanted, EngineNetworks.filter("name", "\\." + task + "$"))
+        .map(
+            filter ->
+                list(filter).stream()
+                    .filter(it -> it.label(TaskLabels.TASK_ID).equals(task))
+                    .toList())
+        .filter(found -> !found.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private List<ContainerSummary> list(String filters) {
+    return api.get("/containers/json", QueryString.of("all", 1).and("filters", filters))
+        .valueStream()
+        .map(ContainerReader::listed)
+        .toList();
+  }
+
+  private static String text(String key, @Nullable String value) {
+    return EngineApi.JSON
+        .getNodeFactory()
+        .textNode(value == null ? key : key + "=" + value)
+        .toString();
+  }
+}
