@@ -25,7 +25,7 @@ final class ConsentTest {
   private static final String READ_OR_ADD =
       ".* (ls|show|watch|inspect|read|create|check|plan)|skep (plan|explain|net) .*"
           + "|skep access (approvals|ca|certificate|token|whoami)"
-          + "|skep (api|at|backup|completion|context|daemon|diff|doctor|export|health|history|log|output|ps"
+          + "|skep (api|at|backup|completion|context|daemon|diff|doctor|export|health|history|log|logs|output|ps"
           + "|data volumes|retention|revisions|run|stats|timeline|ui|verify|version|what-if|why)";
 
   @TempDir static Path folder;
