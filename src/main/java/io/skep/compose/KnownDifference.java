@@ -122,6 +122,10 @@ public enum KnownDifference {
       warned("services.network_mode"),
       "with host, beside a mount of docker.sock",
       "the service cannot reach the addresses of other containers of stacks; let it join their networks and publish its ports"),
+  PROXY_NODE(
+      warned("services.labels"),
+      "of Traefik, on several nodes",
+      "its Docker provider sees only its own node; set x-skep-format: compose and constrain the service to that node"),
   DEFAULT_ROUTE(
       warned("services.cap_add services.privileged"),
       "with NET_ADMIN",

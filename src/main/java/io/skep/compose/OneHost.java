@@ -50,6 +50,14 @@ final class OneHost {
   List<String> constraints(Value service) {
     List<String> all = new ArrayList<>(declared(service.key()).toList());
     Set<String> group = groups.get(service.key());
+    if (project.isCompose()
+        && project.deployed().swarm().hosts().size() > 1
+        && group == null
+        && all.isEmpty()
+        && service.get("labels").mapping().keySet().stream()
+            .anyMatch(it -> it.startsWith("traefik."))) {
+      service.get("labels").report(KnownDifference.PROXY_NODE);
+    }
     if (group == null
         || all.stream().anyMatch(OneHost::namesNode)
         || group.stream()
