@@ -279,7 +279,7 @@ public final class NetworkFeed {
     ServiceAddresses addresses = all.of(id).orElse(ServiceAddresses.NONE);
     Map<String, String> vips = new TreeMap<>();
     for (AllocatedAddress vip : addresses.virtualIps()) {
-      if (vip.address() != null && !new SlotAddresses(view).isOfTask(id, vip)) {
+      if (vip.address() != null && new SlotAddresses(view).balances(id, vip)) {
         vips.put(vip.network().value(), vip.ip());
       }
     }

@@ -57,11 +57,24 @@ public record SlotAddresses(SwarmView view) {
         .findFirst();
   }
 
-  /** Whether a task of the service has this address. A virtual IP then balances nothing. */
-  public boolean isOfTask(ServiceId service, AllocatedAddress address) {
+  /**
+   * Whether a virtual IP balances connections, which it does not while it is a task's address. If a
+   * user has stopped that task's container, it does so again, so that clients are refused at once.
+   */
+  public boolean balances(ServiceId service, AllocatedAddress address) {
+    return holders(service, address).allMatch(task -> task.status().wasStoppedByUser());
+  }
+
+  /** Whether a task of the service has this address. */
+  boolean isOfTask(ServiceId service, AllocatedAddress address) {
+    return holders(service, address).findAny().isPresent();
+  }
+
+  private Stream<Task> holders(ServiceId service, AllocatedAddress address) {
     return view.tasksOf(service).stream()
         .flatMap(id -> view.task(id).stream())
-        .anyMatch(task -> holds(task.value(), address));
+        .map(Versioned::value)
+        .filter(task -> holds(task, address));
   }
 
   /** Whether the service or one of its tasks has this address, so that it is not free. */

@@ -39,7 +39,7 @@ final class ComposeLifeTest {
           - >-
             echo >>/starts; echo start $$(wc -l </starts); mkdir -p /www/cgi-bin;
             printf '#!/bin/sh\\necho; echo $$REMOTE_ADDR' >/www/cgi-bin/peer; chmod +x /www/cgi-bin/peer;
-            httpd -h /www -p $${BIND:-80} && wget -qO- $${SELF:-localhost:8081}/cgi-bin/peer >/dev/null || exit 2;
+            httpd -h /www -p $${BIND:-80} && { [ -z "$$SELF" ] || nslookup -type=a $$SELF | grep -q ^Name; } || exit 2;
             until rm /crash 2>/dev/null; do sleep 0.2; done; exit 1
       services:
         app:
@@ -50,7 +50,7 @@ final class ComposeLifeTest {
           secrets: [key]
           volumes: ["data:/data"]
           healthcheck: {test: "wget -qO- app/cgi-bin/peer", interval: 1s}
-        pair: {<<: *server, scale: 2, environment: {SELF: localhost}}
+        pair: {<<: *server, scale: 2}
         host: {<<: *server, network_mode: host, environment: {BIND: "8081"}}
       networks: {back: {internal: true}}
       volumes: {data: {}}
@@ -130,6 +130,11 @@ final class ComposeLifeTest {
       check("docker stop and start");
 
       host.docker().ok("stop", container("app 1"));
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(exec("pair 1", "timeout 5 nc app 80 2>&1; true"))
+                      .containsAnyOf("bad address", "refused"));
       if (daemon != null) {
         await()
             .untilAsserted(
