@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -26,6 +27,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 final class KnownDifferenceTest {
   private static final Path FOLDER = Path.of("src/test/resources/compose/all-keys");
+
+  private static final DeployedStack ON_TWO_NODES =
+      new DeployedStack(
+          Map.of(),
+          List.of(),
+          new SwarmFacts(_ -> true, _ -> true, _ -> true, List.of("a", "b"), Map.of(), Set.of()));
 
   /** A row of {@code reported.txt}. */
   record Example(KnownDifference difference, JsonNode model) {}
@@ -52,7 +59,7 @@ final class KnownDifferenceTest {
     List<String> warnings = List.of();
     Set<String> harmless = Set.of();
     try {
-      ComposeStack stack = Models.read(example.model().toString(), "compose", DeployedStack.NONE);
+      ComposeStack stack = Models.read(example.model().toString(), "compose", ON_TWO_NODES);
       warnings = Models.changes(stack);
       harmless = stack.reading().harmless();
     } catch (ComposeRefused refused) {
