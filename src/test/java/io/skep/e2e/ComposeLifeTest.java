@@ -77,8 +77,15 @@ final class ComposeLifeTest {
             .docker()
             .ok("swarm", "init", "--advertise-addr", "127.0.0.1", "--task-history-limit=1");
       }
+      // While the engine has this namesake, the stack's network has another name there.
+      if (daemon != null) {
+        host.docker().ok("network", "create", "shop_default");
+      }
       up(1);
       check("up");
+      if (daemon != null) {
+        host.docker().ok("network", "rm", "shop_default");
+      }
       String address = exec("pair 1", "nslookup -type=a app | sed -n 's/^Address: //p' | tail -1");
       assertThat(host.docker().ok("volume", "ls", "-qf", "label=com.docker.compose.volume=data"))
           .isEqualTo("shop_data");
@@ -176,6 +183,8 @@ final class ComposeLifeTest {
       }
       starts.replaceAll((_, count) -> count + 1);
       check("a reboot");
+      assertThat(host.docker().lines("network", "ls", "--format={{.Name}}"))
+          .contains("shop_default");
     }
   }
 

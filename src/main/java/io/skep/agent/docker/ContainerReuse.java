@@ -83,6 +83,19 @@ record ContainerReuse(EngineApi api, Engine engine) {
   private void copyNetworks(JsonNode fresh, JsonNode earlier) {
     String id = earlier.path("Id").asText();
     EngineNetworks networks = new EngineNetworks(api);
+    // An overlay network gets another name on the engine when a namesake comes or goes.
+    earlier
+        .at(NETWORKS)
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(name -> !fresh.at(NETWORKS).has(name))
+        .filter(
+            name ->
+                networks
+                    .named(name)
+                    .filter(it -> isOfUser(it, earlier.at(NETWORKS).path(name)))
+                    .isEmpty())
+        .forEach(name -> forget(name, id));
     for (Map.Entry<String, JsonNode> network : fresh.at(NETWORKS).properties()) {
       if (!network.getKey().matches("host|none")) {
         networks.disconnect(network.getKey(), id);
@@ -96,6 +109,20 @@ record ContainerReuse(EngineApi api, Engine engine) {
                     "IPAMConfig", "Links", "Aliases", "MacAddress", "DriverOpts", "GwPriority"));
       }
     }
+  }
+
+  /** Whether a user has connected the container to this network of the engine's own. */
+  private static boolean isOfUser(JsonNode network, JsonNode endpoint) {
+    return EngineNetworks.swarmId(network).isEmpty()
+        && network.path("Id").asText().startsWith(endpoint.path("NetworkID").asText());
+  }
+
+  /** Without force, the engine disconnects no container from a network that it has removed. */
+  private void forget(String network, String container) {
+    api.post(
+        "/networks/" + UrlText.encode(network) + "/disconnect",
+        QueryString.NONE,
+        EngineApi.JSON.createObjectNode().put("Container", container).put("Force", true));
   }
 
   private static Stream<String> texts(JsonNode array) {
