@@ -8,6 +8,7 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Release;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Platform;
 import io.skep.orchestrator.deploy.draft.Draft;
@@ -15,6 +16,7 @@ import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackImages.Reach;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.testdata.Seeds;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -124,6 +126,21 @@ final class ImageChoiceTest {
     runFromTheRegistry();
     bench.refusals.put("registry.test/app:9", words);
     assertThat(refusal(NEXT)).startsWith("s_web: ").contains(words, reason, "no node has it");
+  }
+
+  /** The pin replaced containers that a deployment was only meant to start. */
+  @Test
+  void aStoppedServiceStaysWithItsImage() {
+    bench.kept = new KeptImages(true, true, false);
+    bench.build("m1", ONE);
+    onWorkers(image("shop:latest", ONE, 1, false, false));
+    stacks.deploy(SHOP);
+    bench.kept = COMPOSE;
+    stacks.edit("web", StoppedLabel::stopped);
+    stacks.swarm.run(Duration.ofSeconds(20));
+    assertThat(planned(SHOP)).isEqualTo("shop:latest");
+    bench.build("m1", TWO);
+    assertThat(planned(SHOP)).isEqualTo(TWO.reference());
   }
 
   /** The task was stopped, and its successor was rejected for lack of the image. */

@@ -15,11 +15,13 @@ import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.PullPolicy;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.StackService;
 import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
 import io.skep.orchestrator.deploy.draft.StackImages.Reach;
 import io.skep.orchestrator.deploy.draft.StackOptions.Pin;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -264,15 +266,29 @@ final class ServiceImage {
           && ((present == null && policy == PullPolicy.TAKEN_OVER)
               || (build.image().pulled() && builds().disagree(build)));
     }
+    List<Task> last = tasks.isEmpty() ? restingTasks() : tasks;
     boolean isRebuild =
         !build.image().pulled()
-            && tasks.stream()
+            && last.stream()
                 .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().chosen());
-    boolean isWell = !tasks.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !grows();
+    boolean isWell = !last.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !grows();
     return (runs(build) && !grows())
         || (!updates()
             && !isRebuild
             && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
+  }
+
+  /** Returns the last tasks of a service that was stopped or has completed; none of any other. */
+  private List<Task> restingTasks() {
+    boolean isStopped = present != null && present.isStopped();
+    List<Task> last =
+        stack.view().serviceNamed(service()).stream()
+            .flatMap(id -> SlotHistory.of(stack.view(), id, _ -> true).stream())
+            .map(slot -> slot.current().task())
+            .toList();
+    return isStopped || last.stream().allMatch(task -> task.state() == TaskState.COMPLETE)
+        ? last
+        : List.of();
   }
 
   /** Returns those of the latest deployments that changed the service and have sent this build. */
