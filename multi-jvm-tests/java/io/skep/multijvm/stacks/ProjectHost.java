@@ -1,6 +1,7 @@
 package io.skep.multijvm.stacks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.TaskStatus;
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.Lan;
 import io.skep.testbed.NetworkNamespace;
@@ -107,14 +108,17 @@ final class ProjectHost implements AutoCloseable {
     return listed.valueStream().map(each -> new ProjectContainer(plain.engine(), each)).toList();
   }
 
-  /** The containers whose tasks Skep has recorded as running; only then do their names resolve. */
+  /** The containers whose tasks Skep has recorded as running, or as started and unhealthy. */
   List<String> runningTasks() {
     if (!hasSkep()) {
       return List.of();
     }
     return Snapshot.get(host.swarm(), "/tasks")
         .valueStream()
-        .filter(task -> task.at("/Status/State").asText().equals("running"))
+        .filter(
+            task ->
+                task.at("/Status/State").asText().equals("running")
+                    || task.at("/Status/Err").asText().equals(TaskStatus.CHECK_FAILS))
         .map(task -> task.at("/Status/ContainerStatus/ContainerID").asText())
         .toList();
   }

@@ -137,12 +137,12 @@ final class ComposeLifeTest {
       check("docker stop and start");
 
       host.docker().ok("stop", container("app 1"));
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(exec("pair 1", "timeout 5 nc app 80 2>&1; true"))
-                      .containsAnyOf("bad address", "refused"));
       if (daemon != null) {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(exec("pair 1", "timeout 5 wget -qO- app 2>&1; true"))
+                        .contains("refused"));
         await()
             .untilAsserted(
                 () -> assertThat(daemon.skep("why", "shop_app").out()).contains("docker start"));
