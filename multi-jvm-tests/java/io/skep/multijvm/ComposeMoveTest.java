@@ -122,7 +122,7 @@ final class ComposeMoveTest {
     deploy(file, "--take-over", "crm").orThrow();
     skep("data", "move", "--yes", "crm_db.1", "--to", "move0").orThrow();
 
-    assertThat(composeUp(file, swarm.daemon(2).uri()).err()).contains("io.skep.data.share=true");
+    assertThat(composeUp(file, swarm.daemon(2).uri()).err()).contains("skep deploy crm");
     assertThat(swarm.host(2).docker().ok("ps", "-q", "--filter", "name=crm-db-1")).isBlank();
     Ran refused = skep("undo", "--yes", "--stack", "crm");
     assertThat(refused.exit()).isEqualTo(1);
@@ -149,7 +149,9 @@ final class ComposeMoveTest {
     swarm
         .run(2, "mount -t tmpfs tmpfs %1$s && mkdir %1$s/d && echo old >%1$s/d/log".formatted(own))
         .orThrow();
-    String mount = DATABASE.formatted(1, 0) + "    volumes: [{type: bind, source: %s, target: /d}]";
+    String mount =
+        DATABASE.formatted(1, 0)
+            + "    volumes: [{type: bind, source: %s, target: /d, bind: {create_host_path: false}}]";
     assertThat(deploy(write("wiki", mount.formatted(own + "/e")), "wiki").out())
         .contains(own + "/e is on no node");
     deploy(write("wiki", mount.formatted(own + "/d")), "wiki").orThrow();
