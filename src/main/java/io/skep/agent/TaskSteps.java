@@ -295,7 +295,7 @@ final class TaskSteps {
       AssignedTask task, TaskStatus last, BooleanSupplier dismissed) {
     Callable<TaskMessage> step =
         () -> {
-          if (last.hasProcess()) {
+          if (last.hasStartedContainer()) {
             return new Done(work.start(task, last));
           }
           Optional<String> obstacle = earlier.obstacle(task);

@@ -15,6 +15,7 @@ import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
@@ -174,8 +175,12 @@ final class TaskWork {
    * @param last the task's status so far
    */
   StepResult start(AssignedTask task, TaskStatus last) {
-    if (last.hasProcess()) {
-      return afterStart(task, engine.inspect(task.name()));
+    if (last.hasStartedContainer()) {
+      Optional<ContainerView> found = engine.inspect(task.name());
+      return found
+          .filter(it -> it.phase() == Phase.ENDED)
+          .flatMap(it -> stoppedByUser(task, last, it))
+          .orElseGet(() -> afterStart(task, found));
     }
     new ReusedContainer(engine, task).take();
     Optional<ContainerView> found = engine.inspect(task.name());
@@ -326,11 +331,8 @@ final class TaskWork {
     }
     ContainerView container = found.get();
     if (container.phase() != Phase.RUNNING) {
-      TaskStatus ended = ended(container, "started");
-      return StepResult.of(
-          staysStopped(task, last, ended.ending())
-              ? taskStatuses.waiting(running(task, container), TaskStatus.STOPPED_BY_USER)
-              : ended);
+      return stoppedByUser(task, last, container)
+          .orElseGet(() -> StepResult.of(ended(container, "started")));
     }
     if (new SharedContainers(engine).isLeftBehind(task, container)) {
       return StepResult.UNHEALTHY;
@@ -347,13 +349,22 @@ final class TaskWork {
     };
   }
 
-  /**
-   * Under Compose's rules, {@code docker stop} holds until the engine restarts, so that a backup
-   * tool can rely on it. The engine forgets who has stopped a container, so the status remembers.
-   */
-  private static boolean staysStopped(AssignedTask task, TaskStatus last, @Nullable Ending ending) {
-    return task.met().asCompose()
-        && (ending == null ? last.wasStoppedByUser() : ending.kind() == Ending.Kind.STOPPED);
+  /** Returns the result for a container that has ended without ending its task. */
+  private Optional<StepResult> stoppedByUser(
+      AssignedTask task, TaskStatus last, ContainerView ended) {
+    return switch (UserStop.of(engine, task, last, ended)) {
+      case NONE -> Optional.empty();
+      case OVER -> Optional.of(StepResult.NOTHING);
+      case LASTS -> {
+        TaskStatus status =
+            last.state() == TaskState.RUNNING
+                ? running(task, ended)
+                : new RemoteVolumes(engine).addTo(taskStatuses.starting("starting", ended), task);
+        yield Optional.of(
+            StepResult.of(taskStatuses.waiting(status, TaskStatus.STOPPED_BY_USER))
+                .waitingFor(TaskStatus.STOPPED_BY_USER));
+      }
+    };
   }
 
   private StepResult failingCheck(TaskStatus status) {

@@ -102,7 +102,7 @@ public record SlotContainers(SwarmView view) {
     return task.runningAt() != null
         || task.state() == TaskState.FAILED
         || task.state() == TaskState.COMPLETE
-        || task.status().hasProcess();
+        || task.status().hasStartedContainer();
   }
 
   /** A forced update asks for a new container, unless it is a restart or the rollback of one. */

@@ -314,7 +314,7 @@ public final class SteppedAgent {
     Supplier<List<TaskStatus>> step =
         () -> result(record, work.start(record.task(), record.status()));
     AssignedTask task = record.task();
-    if (record.status().hasProcess()) {
+    if (record.status().hasStartedContainer()) {
       return step.get();
     }
     List<ContainerSummary> containers = OneWriter.applies(task) ? engine.list(Map.of()) : List.of();

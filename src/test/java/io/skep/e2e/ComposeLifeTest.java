@@ -49,7 +49,7 @@ final class ComposeLifeTest {
           networks: [default, back]
           secrets: [key]
           volumes: ["data:/data"]
-          healthcheck: {test: "wget -qO- app/cgi-bin/peer", interval: 1s}
+          healthcheck: {test: "wget -qO- app/cgi-bin/peer && test ! -e /slow", interval: 1s, start_period: 1h}
         pair: {<<: *server, scale: 2}
         host: {<<: *server, network_mode: host, environment: {BIND: "8081"}}
       networks: {back: {internal: true}}
@@ -116,13 +116,18 @@ final class ComposeLifeTest {
         assertThat(daemon.docker().ok("service", "logs", "--raw", newest)).endsWith("start 3");
       }
 
+      // The container is restarted while its health check has no result yet.
+      exec("app 1", "touch /slow /crash");
+      starts.merge("app 1", 1, Integer::sum);
+      check("a crash before a slow start");
       host.docker().ok("restart", container("app 1"));
+      exec("app 1", "rm /slow");
       starts.merge("app 1", 1, Integer::sum);
       check("docker restart");
       if (daemon != null) {
         await()
             .untilAsserted(
-                () -> assertThat(Files.readAllLines(followed)).hasSize(4).endsWith("start 4"));
+                () -> assertThat(Files.readAllLines(followed)).hasSize(5).endsWith("start 5"));
       }
 
       String stopped = container("pair 2");

@@ -180,7 +180,8 @@ final class ComposeSlotLawsTest {
       }
       lastRun.put(task.slotName(), new Run(id, task));
       interrupted.remove(task.slotName());
-    } else if (task.desired() == TaskState.REMOVE || (!isAlike && task.status().hasProcess())) {
+    } else if (task.desired() == TaskState.REMOVE
+        || (!isAlike && task.status().hasStartedContainer())) {
       interrupted.add(task.slotName());
     }
   }

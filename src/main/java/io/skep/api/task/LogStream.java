@@ -157,7 +157,7 @@ final class LogStream implements ViewListener {
   /** An engine ends the log of a container that has not started at once, even for a follower. */
   private static boolean hasStarted(Task task) {
     return task.status().namesContainer()
-        && (task.status().hasProcess() || task.state().isAfter(TaskState.STARTING));
+        && (task.status().hasStartedContainer() || task.state().isAfter(TaskState.STARTING));
   }
 
   private void open(Next next) {

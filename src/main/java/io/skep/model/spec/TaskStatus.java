@@ -109,9 +109,9 @@ public record TaskStatus(
     return state == TaskState.RUNNING && CONTAINER_ENDED.equals(err);
   }
 
-  /** Whether the task is in state running with the error {@link #STOPPED_BY_USER}. */
+  /** Whether the task has not ended, and has the error {@link #STOPPED_BY_USER}. */
   public boolean wasStoppedByUser() {
-    return state == TaskState.RUNNING && STOPPED_BY_USER.equals(err);
+    return state != null && !state.isTerminal() && STOPPED_BY_USER.equals(err);
   }
 
   /** Returns the same state at another time, with another error or none. */
@@ -173,9 +173,9 @@ public record TaskStatus(
     return id == null ? "" : id;
   }
 
-  /** Whether the task's container was running at the time of this status. */
-  public boolean hasProcess() {
-    return pid() != 0;
+  /** Whether the task's container runs, or did until a user stopped it. */
+  public boolean hasStartedContainer() {
+    return pid() != 0 || wasStoppedByUser();
   }
 
   /** Returns the first process of the task's container; 0 if it does not run. */
