@@ -359,7 +359,8 @@ public final class StackDraft {
             ? Optional.of(Long.toString(count))
             : present.spec().label(RestartLabel.LABEL);
     ServiceSpec forced = spec.withTaskTemplate(task.withForceUpdate(count));
-    return mark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced);
+    return RestartLabel.inUpdate(
+        present.spec(), mark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
   }
 
   /** Each encryption has another result, which would pass for new credentials. */
