@@ -44,7 +44,7 @@ final class ComposeLifeTest {
       services:
         app:
           <<: *server
-          environment: {RELEASE: "%s", SELF: app}
+          environment: {RELEASE: "NUMBER", SELF: app}
           ports: ["8080:80"]
           networks: [default, back]
           secrets: [key]
@@ -194,7 +194,7 @@ final class ComposeLifeTest {
   }
 
   private void up(int release) throws IOException {
-    Files.writeString(file, PROJECT.formatted(release));
+    Files.writeString(file, PROJECT.replace("NUMBER", Integer.toString(release)));
     if (daemon == null) {
       compose("up", "-d", "--wait");
     } else {
