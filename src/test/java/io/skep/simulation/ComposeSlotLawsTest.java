@@ -34,8 +34,8 @@ final class ComposeSlotLawsTest {
   private static final int SEEDS = Integer.getInteger("skep.simulation.seeds", 1_000) / 8;
   private static final String FILE =
       """
-      app: {image: 'web:1', restart: always, environment: {A: '%d'}}
-      pair: {image: 'web:1', restart: always, scale: %d}
+      app: {image: 'web:1', restart: always, environment: {A: 'RELEASE'}}
+      pair: {image: 'web:1', restart: always, scale: 2}
       """;
 
   private record Run(TaskId id, Task task) {}
@@ -59,12 +59,13 @@ final class ComposeSlotLawsTest {
     interrupted.clear();
     fed.clear();
     bench.swarm.listen(this::check);
-    bench.end(deploy(0, 2));
+    bench.end(deploy(0));
   }
 
-  private DeploymentId deploy(int release, int pair) {
+  private DeploymentId deploy(int release) {
     return bench.start(
-        bench.draft(StackBench.USUAL.readAs("compose"), "one", FILE.formatted(release, pair)));
+        bench.draft(
+            StackBench.USUAL.readAs("compose"), "one", FILE.replace("RELEASE", "" + release)));
   }
 
   @Test
@@ -133,7 +134,7 @@ final class ComposeSlotLawsTest {
   void anUpdateBringsANewContainerAtTheSameAddress() {
     begin(Seeds.generator(1), 5);
     Task first = running("app");
-    assertThat(bench.end(deploy(1, 2)).failure()).isNull();
+    assertThat(bench.end(deploy(1)).failure()).isNull();
     assertThat(running("app").spec()).isNotEqualTo(first.spec());
     assertThat(running("app").addresses()).isEqualTo(first.addresses());
   }
@@ -143,10 +144,10 @@ final class ComposeSlotLawsTest {
     begin(Seeds.generator(1), 4);
     Administrator administrator = new Administrator(bench.swarm);
     administrator.finishUpgrade();
-    bench.end(deploy(1, 2));
+    bench.end(deploy(1));
     assertThat(running("app").addresses()).doesNotContainAnyElementsOf(virtualIps("app"));
     administrator.adoptDefaults(5);
-    bench.end(deploy(2, 2));
+    bench.end(deploy(2));
     assertThat(running("app").addresses()).isEqualTo(virtualIps("app"));
   }
 
