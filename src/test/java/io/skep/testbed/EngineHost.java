@@ -240,14 +240,13 @@ public final class EngineHost implements Machine, AutoCloseable {
     docker().ok("load", "-i", busybox);
   }
 
-  /** Removes all containers, for the next test. */
+  /**
+   * Removes all containers, for the next test. They go one by one: Engine 20.10 can miscount the
+   * endpoints of a network that several leave at once, and then never removes it (moby issue
+   * 42119).
+   */
   public void removeContainers() {
-    List<String> ids = docker().lines("ps", "-aq");
-    if (!ids.isEmpty()) {
-      List<String> command = new ArrayList<>(List.of("rm", "-f", "-v"));
-      command.addAll(ids);
-      docker().ok(command.toArray(String[]::new));
-    }
+    docker().lines("ps", "-aq").forEach(id -> docker().ok("rm", "-f", "-v", id));
   }
 
   /** Kills a program that was started by {@link #inside}, and waits for its end. */

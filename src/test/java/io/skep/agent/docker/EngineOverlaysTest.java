@@ -59,6 +59,12 @@ final class EngineOverlaysTest {
     engine.close();
     host.removeContainers();
     docker("network prune -f");
+    // Only a restart corrects the engine's count of a network's endpoints.
+    if (!docker("network ls -q -f type=custom").isEmpty()) {
+      host.stopEngine();
+      host.startEngine();
+      docker("network prune -f");
+    }
   }
 
   private static OverlayNetwork overlay(String name, int number, boolean internal)
