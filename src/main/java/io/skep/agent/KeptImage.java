@@ -50,6 +50,11 @@ record KeptImage(Engine engine, AssignedTask task) {
         : spec.withImage(chosen()).withLabel(TaskLabels.KEPT_IMAGE, mark());
   }
 
+  /** Returns the image that the task gets, which need not be the one that its tag names now. */
+  String image() {
+    return policy() == PullPolicy.ALWAYS ? name() : chosen();
+  }
+
   private String chosen() {
     return name().contains("@") ? name() : earlier().or(this::ofProject).orElse(name());
   }

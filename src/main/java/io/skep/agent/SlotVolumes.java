@@ -43,7 +43,7 @@ record SlotVolumes(Engine engine) {
             .results()
             .map(container -> container.group(1))
             .toList();
-    for (String target : engine.imageVolumes(TaskWork.image(task), volumesFrom)) {
+    for (String target : engine.imageVolumes(new KeptImage(engine, task).image(), volumesFrom)) {
       if (target.startsWith("/")
           && mounts.stream()
               .noneMatch(

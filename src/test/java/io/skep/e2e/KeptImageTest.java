@@ -34,6 +34,33 @@ final class KeptImageTest {
     return engine.ok("image", "inspect", "-f", "{{.Id}}", name);
   }
 
+  /** Gives the tag {@code db:latest} to a new image that declares this volume. */
+  private static void tagWithVolume(DockerCli engine, String path) {
+    String model = engine.ok("create", "busybox", "sleep", "999");
+    engine.ok("commit", "-c", "VOLUME " + path, model, "db:latest");
+    engine.ok("rm", model);
+  }
+
+  @Test
+  void itsVolumesAreThoseThatTheKeptImageDeclares(EngineHost host) throws IOException {
+    try (SkepDaemon daemon = SkepDaemon.start(host)) {
+      DockerCli engine = host.docker();
+      Path file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
+      String project = project("db:latest").replace("restart:", "stop_signal: KILL, restart:");
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      tagWithVolume(engine, "/old");
+      Files.writeString(file, project);
+      daemon.skep("deploy", "-c", "" + file, "--resolve-image=never", "shop").orThrow();
+      engine.ok("exec", container(engine), "touch", "/old/row");
+
+      tagWithVolume(engine, "/new");
+      Files.writeString(file, project.replace("restart:", "init: true, restart:"));
+      daemon.skep("deploy", "-c", "" + file, "--resolve-image=never", "shop").orThrow();
+
+      assertThat(engine.ok("exec", container(engine), "ls", "/old")).isEqualTo("row");
+    }
+  }
+
   @Test
   void onlyResolveImageAlwaysUpdatesIt(EngineHost host) throws IOException {
     try (ServedImages registry = new ServedImages(host);
