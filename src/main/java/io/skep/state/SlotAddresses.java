@@ -43,18 +43,23 @@ public record SlotAddresses(SwarmView view) {
             slot.reversed().stream()
                 .flatMap(each -> Stream.ofNullable(each.task().addresses()))
                 .flatMap(List::stream));
-    return Stream.concat(
-            virtual.filter(_ -> appliesTo(task) && task.slot() == 1).stream(),
-            last.filter(it -> !virtual.equals(last)).stream())
-        .filter(
-            address -> {
-              List<Task> holders =
-                  slot.stream().map(Entry::task).filter(it -> holds(it, address)).toList();
-              return holders.isEmpty()
-                  ? virtual.equals(Optional.of(address)) || isFree(address)
-                  : holders.stream().allMatch(holder -> stopsBefore(holder, task));
-            })
-        .findFirst();
+    List<Optional<AllocatedAddress>> choices =
+        List.of(
+            virtual.filter(_ -> appliesTo(task) && task.slot() == 1),
+            last.filter(_ -> !virtual.equals(last)));
+    // A reused container keeps its address, which it may have in its /etc/hosts.
+    return (containers.previous(task).isPresent() ? choices.reversed() : choices)
+        .stream()
+            .flatMap(Optional::stream)
+            .filter(
+                address -> {
+                  List<Task> holders =
+                      slot.stream().map(Entry::task).filter(it -> holds(it, address)).toList();
+                  return holders.isEmpty()
+                      ? virtual.equals(Optional.of(address)) || isFree(address)
+                      : holders.stream().allMatch(holder -> stopsBefore(holder, task));
+                })
+            .findFirst();
   }
 
   /**

@@ -147,6 +147,13 @@ final class ComposeSlotLawsTest {
     bench.end(deploy(1));
     assertThat(running("app").addresses()).doesNotContainAnyElementsOf(virtualIps("app"));
     administrator.adoptDefaults(5);
+
+    Task first = running("app");
+    node(first.nodeId()).engine().crash(first.status().containerId(), 1);
+    bench.swarm.run(Duration.ofMinutes(1));
+    assertThat(running("app").createdAt()).isAfter(first.createdAt());
+    assertThat(running("app").addresses()).as("in its container").isEqualTo(first.addresses());
+
     bench.end(deploy(2));
     assertThat(running("app").addresses()).isEqualTo(virtualIps("app"));
   }
