@@ -12,19 +12,33 @@ import java.util.Optional;
  * longer fits. {@link OneWriter} lets it wait until the previous one has stopped.
  */
 record ReusedContainer(Engine engine, AssignedTask task) {
-  /** Takes the previous container in place of the new one, unless that was started. Blocks. */
-  void take() {
+  /**
+   * Takes the previous container in place of the new one, unless that was started. Blocks.
+   *
+   * @return why the task keeps its new container although the managers have named another
+   */
+  Optional<String> take() {
+    String id = task.met().previousContainer();
+    if (id == null || engine.inspect(task.name()).map(ContainerView::startedAt).isPresent()) {
+      return Optional.empty();
+    }
+    ContainerView previous = engine.inspect(id).orElse(null);
+    if (previous == null) {
+      return Optional.of("the previous one was removed");
+    }
     String slot = task.name().substring(0, task.name().lastIndexOf('.') + 1);
-    Optional.ofNullable(task.met().previousContainer())
-        .flatMap(engine::inspect)
-        .filter(it -> it.startedAt() != null)
-        .filter(it -> it.name().startsWith(slot) && !it.name().equals(task.name()))
-        .filter(_ -> engine.inspect(task.name()).map(ContainerView::startedAt).isEmpty())
-        .ifPresent(
-            it -> {
-              engine.stop(it.id(), TaskWork.grace(task)); // A user may just have started it.
-              engine.reuse(it.id(), task.name());
-            });
+    if (previous.startedAt() == null
+        || !previous.name().startsWith(slot)
+        || previous.name().equals(task.name())) {
+      return Optional.empty();
+    }
+    engine.stop(id, TaskWork.grace(task)); // A user may just have started it.
+    return engine
+        .reuse(id, task.name())
+        .map(
+            setting ->
+                "its %s changed; the files outside of volumes stay in %s"
+                    .formatted(setting, previous.name()));
   }
 
   /** Returns the ID of the task that a reused container was created for; empty for any other. */

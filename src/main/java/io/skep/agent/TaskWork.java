@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +53,7 @@ final class TaskWork {
   private final PayloadFiles files;
   private final TaskSockets sockets;
   private final VolumeContainers volumes;
-
-  /** Why a task has the image that was on the node, which may be older than the registry's. */
-  private final Map<TaskId, String> withoutRegistry = new ConcurrentHashMap<>();
+  private final TaskRemarks remarks = new TaskRemarks();
 
   TaskWork(
       Engine engine,
@@ -86,7 +83,7 @@ final class TaskWork {
   boolean makesDoWithoutRegistry(AssignedTask task) {
     boolean here = engine.hasImage(image(task));
     if (here) {
-      withoutRegistry.put(task.id(), "did not answer");
+      remarks.withoutRegistry(task.id(), "did not answer");
     }
     return here;
   }
@@ -94,16 +91,13 @@ final class TaskWork {
   /** Takes note of a pull that has failed, in case the node has an image of that name. */
   void pullFailed(AssignedTask task, String answer) {
     if (PullFailure.ofAnswer(answer) == PullFailure.LOGIN_REFUSED) {
-      withoutRegistry.put(task.id(), "refused the login");
+      remarks.withoutRegistry(task.id(), "refused the login");
     }
   }
 
   /** Remarks to append to the task's status message; empty if there are none. */
   private String remarks(AssignedTask task) {
-    return UnsupportedFeatures.words(task, networks.trouble())
-        + Optional.ofNullable(withoutRegistry.get(task.id()))
-            .map(why -> " (the registry " + why + ": with the image that was on the node)")
-            .orElse("");
+    return UnsupportedFeatures.words(task, networks.trouble()) + remarks.of(task.id());
   }
 
   /**
@@ -182,7 +176,7 @@ final class TaskWork {
           .flatMap(it -> stoppedByUser(task, last, it))
           .orElseGet(() -> afterStart(task, found));
     }
-    new ReusedContainer(engine, task).take();
+    new ReusedContainer(engine, task).take().ifPresent(why -> remarks.notReused(task.id(), why));
     Optional<ContainerView> found = engine.inspect(task.name());
     return task.met().volumes().isEmpty()
             || last.namesContainer()
@@ -462,7 +456,7 @@ final class TaskWork {
       }
       engine.remove(container.id());
     }
-    withoutRegistry.remove(task.id());
+    remarks.forget(task.id());
     sockets.delete(task);
     files.delete(task);
   }

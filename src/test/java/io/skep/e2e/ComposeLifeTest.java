@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -176,9 +178,9 @@ final class ComposeLifeTest {
       assertThat(exec("pair 1", "wget -qO- " + address + "/cgi-bin/peer")).isNotEmpty();
 
       host.stopEngine();
-      host.startEngine();
+      host.startEngine(List.of("--log-opt=max-size=1m", "--default-ipc-mode=shareable"));
       starts.replaceAll((_, count) -> count + 1);
-      check("a restart of the engine");
+      check("a restart of the engine with other defaults");
 
       exec("host 1", "sync");
       host.powerOff();
@@ -190,6 +192,36 @@ final class ComposeLifeTest {
       check("a reboot");
       assertThat(host.docker().lines("network", "ls", "--format={{.Name}}"))
           .contains("shop_default");
+    }
+  }
+
+  @Test
+  void theHistorySaysWhyARestartHasANewContainer() throws IOException {
+    try (EngineHost machine = EngineHost.start("life");
+        SkepDaemon skep = SkepDaemon.start(machine)) {
+      host = machine;
+      file = Files.createDirectories(host.folder().resolve("shop")).resolve("compose.yaml");
+      Files.writeString(
+          file,
+          """
+          x-sleeper: &sleeper {image: busybox, init: true, restart: always, command: sleep 999}
+          services:
+            vpn: *sleeper
+            client: {<<: *sleeper, network_mode: "service:vpn"}
+          """);
+      skep.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      skep.skep("deploy", "-c", file.toString(), "--resolve-image=never", "shop").orThrow();
+      exec("client 1", "echo 1 >/row");
+
+      host.docker().ok("rm", "-f", container("vpn 1"));
+
+      Pattern kept = Pattern.compile("shared namespace changed; .* stay in ([\\w.]+)");
+      await().until(() -> kept.matcher(skep.skep("log").orThrow()).find());
+      String history = skep.skep("log").orThrow();
+      assertThat(history).contains("in a new container, as the previous one was removed");
+      String previous = kept.matcher(history).results().findFirst().orElseThrow().group(1);
+      skep.docker().ok("cp", previous + ":/row", file.getParent().toString());
+      assertThat(file.resolveSibling("row")).hasContent("1");
     }
   }
 

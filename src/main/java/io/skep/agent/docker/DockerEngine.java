@@ -343,9 +343,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public void reuse(String earlier, String name) {
+  public Optional<String> reuse(String earlier, String name) {
     api.requireListening();
-    made.alone(() -> new ContainerReuse(api, this).reuse(earlier, name));
+    return made.alone(() -> new ContainerSwap(api, this).swap(earlier, name));
   }
 
   @Override

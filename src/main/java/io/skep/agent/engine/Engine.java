@@ -57,10 +57,13 @@ public interface Engine {
 
   /**
    * Puts the stopped container of an earlier task in the place of a task's new one: it gets the
-   * name and the networks of the new one, which is removed. Changes nothing if the two differ in a
-   * setting that an engine cannot change.
+   * name and the networks of the new one, which is removed. Changes nothing if the earlier one
+   * cannot work with a setting that it has, as no engine can change that.
+   *
+   * @return that setting in words, such as "name servers"; empty if the earlier one has the name
+   *     now
    */
-  void reuse(String earlier, String name);
+  Optional<String> reuse(String earlier, String name);
 
   /** Starts a container; does nothing if it is running. */
   void start(String container);

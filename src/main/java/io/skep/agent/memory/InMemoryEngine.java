@@ -221,7 +221,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public void reuse(String earlier, String name) {
+  public Optional<String> reuse(String earlier, String name) {
     run(
         Operation.CREATE,
         name,
@@ -233,6 +233,7 @@ public final class InMemoryEngine implements Engine {
                       container.name = name;
                       containers.put(name, container);
                     }));
+    return Optional.empty();
   }
 
   @Override

@@ -427,7 +427,8 @@ public record EventSummary(
         ? error
         : switch (TaskOutcome.of(status)) {
           case INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> "interrupted";
-          case NOT_ENDED, COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> "";
+          case NOT_ENDED -> status.newContainerRemark();
+          case COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> "";
         };
   }
 }

@@ -156,8 +156,8 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
-  public void reuse(String earlier, String name) {
-    engine.reuse(earlier, name);
+  public Optional<String> reuse(String earlier, String name) {
+    return engine.reuse(earlier, name);
   }
 
   @Override

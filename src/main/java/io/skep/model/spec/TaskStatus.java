@@ -79,6 +79,12 @@ public record TaskStatus(
   /** The error of a {@link ComposeService} whose container stays stopped, as under Compose. */
   public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
 
+  /**
+   * How the last remark in the message begins, in parentheses, if a {@link ComposeService} could
+   * not be restarted in its container.
+   */
+  public static final String NEW_CONTAINER = "in a new container, as ";
+
   /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
@@ -112,6 +118,13 @@ public record TaskStatus(
   /** Whether the task has not ended, and has the error {@link #STOPPED_BY_USER}. */
   public boolean wasStoppedByUser() {
     return state != null && !state.isTerminal() && STOPPED_BY_USER.equals(err);
+  }
+
+  /** Returns the remark that begins with {@link #NEW_CONTAINER}; empty if there is none. */
+  public String newContainerRemark() {
+    return message == null || !message.contains(NEW_CONTAINER)
+        ? ""
+        : message.substring(message.indexOf(NEW_CONTAINER), message.length() - 1);
   }
 
   /** Returns the same state at another time, with another error or none. */

@@ -16,53 +16,67 @@ import java.util.stream.Stream;
  * Implements {@link Engine#reuse}. The new container is the pattern for the earlier one's networks,
  * so it is removed only after they have been copied, and any step can be repeated.
  */
-record ContainerReuse(EngineApi api, Engine engine) {
+record ContainerSwap(EngineApi api, Engine engine) {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
-  /** The settings that depend on more than the task's spec, and that no engine can change. */
-  private static final List<String> FIXED =
-      List.of("NetworkMode", "PidMode", "IpcMode", "PortBindings", "Dns", "LogConfig");
-
-  /** Returns whether the earlier container has the name now. */
-  boolean reuse(String earlierId, String name) {
-    JsonNode earlier = inspect(earlierId).orElse(null);
+  /** Returns the {@linkplain #outdatedSetting setting} that prevents it, if there is one. */
+  Optional<String> swap(String earlierId, String name) {
+    JsonNode earlier = api.find(path(earlierId, "/json")).orElse(null);
     if (earlier == null) {
-      return false;
+      return Optional.empty();
     }
-    JsonNode fresh = inspect(name).orElse(null);
+    JsonNode fresh = api.find(path(name, "/json")).orElse(null);
     if (fresh != null) {
-      if (!fits(earlier, fresh)) {
-        return false;
+      Optional<String> outdated = outdatedSetting(earlier, fresh);
+      if (outdated.isPresent()) {
+        return outdated;
       }
       copyNetworks(fresh, earlier);
       engine.remove(fresh.path("Id").asText());
     }
     api.post(path(earlierId, "/rename"), QueryString.of("name", name), null);
-    return true;
+    return Optional.empty();
   }
 
-  /** Whether the earlier container can stand for the new one, but for its networks. */
-  static boolean fits(JsonNode earlier, JsonNode fresh) {
-    Set<String> addresses = Set.copyOf(fresh.at(NETWORKS).findValuesAsText("IPv4Address"));
-    Set<String> hosts = texts(fresh.at("/HostConfig/ExtraHosts")).collect(Collectors.toSet());
-    return FIXED.stream()
-            .allMatch(
-                field ->
-                    plain(earlier.path("HostConfig").path(field))
-                        .equals(plain(fresh.path("HostConfig").path(field))))
-        && sources(earlier).equals(sources(fresh))
-        // The entry for its own service must still have its address.
-        && texts(earlier.at("/HostConfig/ExtraHosts"))
-            .allMatch(
-                it -> hosts.contains(it) || addresses.contains(it.replaceFirst("^[^:]*:", "")));
-  }
-
-  /** An upgrade of the engine changes how it writes the default network and empty values. */
-  private static String plain(JsonNode value) {
-    if (value.isTextual()) {
-      return value.asText().equals("default") ? "bridge" : value.asText();
+  /**
+   * Names a setting with which the earlier container cannot work any more. Both containers have the
+   * same spec, so only what the node fills in can differ. The engine's defaults, such as its log
+   * options, do not count: under Compose, too, a container keeps those that it was created with.
+   */
+  static Optional<String> outdatedSetting(JsonNode earlier, JsonNode fresh) {
+    if (!joinedContainers(earlier).equals(joinedContainers(fresh))) {
+      return Optional.of("shared namespace");
     }
-    return value.isEmpty() ? "" : value.toString();
+    if (differ(earlier, fresh, "PortBindings")) {
+      return Optional.of("published ports");
+    }
+    if (differ(earlier, fresh, "Dns")) {
+      return Optional.of("name servers");
+    }
+    if (!sources(fresh).containsAll(sources(earlier))) {
+      return Optional.of("mounts");
+    }
+    // An entry for its own service in /etc/hosts must still have its address.
+    List<String> addresses = fresh.at(NETWORKS).findValuesAsText("IPv4Address");
+    List<String> hosts = texts(fresh.at("/HostConfig/ExtraHosts")).toList();
+    return texts(earlier.at("/HostConfig/ExtraHosts"))
+        .filter(it -> !hosts.contains(it) && !addresses.contains(it.replaceFirst("^[^:]*:", "")))
+        .findAny()
+        .map(_ -> "address");
+  }
+
+  private static List<String> joinedContainers(JsonNode container) {
+    return Stream.of("NetworkMode", "PidMode", "IpcMode")
+        .map(mode -> container.path("HostConfig").path(mode).asText())
+        .filter(mode -> mode.startsWith("container:"))
+        .toList();
+  }
+
+  /** An upgrade of the engine changes how it writes empty values. */
+  private static boolean differ(JsonNode earlier, JsonNode fresh, String field) {
+    JsonNode before = earlier.path("HostConfig").path(field);
+    JsonNode now = fresh.path("HostConfig").path(field);
+    return !before.equals(now) && !(before.isEmpty() && now.isEmpty());
   }
 
   /** Returns what is mounted by name or path. The folder of a task's secrets is named after it. */
@@ -127,10 +141,6 @@ record ContainerReuse(EngineApi api, Engine engine) {
 
   private static Stream<String> texts(JsonNode array) {
     return array.valueStream().map(JsonNode::asText);
-  }
-
-  private Optional<JsonNode> inspect(String container) {
-    return api.find(path(container, "/json"));
   }
 
   private static String path(String container, String rest) {
