@@ -28,7 +28,7 @@ final class ComposeClientTest {
       services:
         db:
           image: busybox
-          command: [sh, -c, "while :; do echo db on $$(hostname); sleep 1; done"]
+          command: [sh, -c, "echo >>/starts; echo start $$(wc -l </starts); while :; do echo db on $$(hostname); sleep 1; done"]
           healthcheck: {test: "true", interval: 1s}
           stop_signal: SIGKILL
           deploy: {labels: {team: a}}
@@ -93,6 +93,15 @@ final class ComposeClientTest {
         compose(swarm.daemon(0).uri(), "logs -f --tail 0").redirectOutput(log.toFile()).start();
     try {
       await().untilAsserted(() -> assertThat(log).content().contains("db on " + db));
+
+      swarm.host(1).docker().ok("kill", db);
+      await().untilAsserted(() -> assertThat(log).content().containsOnlyOnce("| start 2"));
+      skep("restart inn_db");
+      await().untilAsserted(() -> assertThat(log).content().containsOnlyOnce("| start 3"));
+      skep("stop inn");
+      await("the end of docker compose logs").until(() -> !follower.isAlive());
+      assertThat(follower.exitValue()).isZero();
+      skep("start inn");
     } finally {
       follower.destroyForcibly();
     }

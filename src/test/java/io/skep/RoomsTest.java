@@ -351,6 +351,7 @@ final class RoomsTest {
     assertThat(using(WAITING, in("api.*")))
         .as("deadlines and retries of one request, or of one client's stream")
         .containsOnly(
+            "api.compose.ProjectEvents",
             "api.event.EventsHandler",
             "api.exec.TerminalRoutes",
             "api.forwarding.AbandonedRequests",

@@ -78,7 +78,7 @@ public record SlotContainers(SwarmView view) {
   /** A task that was shut down may have started too, which only its container's ID shows. */
   private static Optional<Entry> holder(List<Entry> tasks) {
     return tasks.reversed().stream()
-        .filter(each -> hasStarted(each.task()))
+        .filter(each -> each.task().hasStarted())
         .findFirst()
         .or(
             () ->
@@ -96,13 +96,6 @@ public record SlotContainers(SwarmView view) {
         .filter(
             each -> !container.isEmpty() && each.task().status().containerId().equals(container))
         .findFirst();
-  }
-
-  private static boolean hasStarted(Task task) {
-    return task.runningAt() != null
-        || task.state() == TaskState.FAILED
-        || task.state() == TaskState.COMPLETE
-        || task.status().hasStartedContainer();
   }
 
   /** A forced update asks for a new container, unless it is a restart or the rollback of one. */

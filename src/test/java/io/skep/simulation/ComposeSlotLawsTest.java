@@ -14,6 +14,7 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.FollowedSlots;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -51,7 +52,14 @@ final class ComposeSlotLawsTest {
   /** What a node knows that has got only the changes. */
   private final Map<String, Object> fed = new HashMap<>();
 
+  /** A client of {@code docker compose logs --follow app}, and the containers that it waits for. */
+  private FollowedSlots follower;
+
+  private final List<String> followed = new ArrayList<>();
+
   private void begin(RandomGenerator random, int format) {
+    follower = new FollowedSlots("s", service -> service.name().equals("s_app"));
+    followed.clear();
     bench = new StackBench(random);
     new Administrator(bench.swarm).initialize(format);
     bench.swarm.log().allocateAddresses();
@@ -102,6 +110,7 @@ final class ComposeSlotLawsTest {
                                   new Replicated(chance.any(0L, 1L, 3L)), null, null, null))))
           .run();
       bench.swarm.run(Duration.ofSeconds(chance.any(0, 1, 7, 40)));
+      assertThat(follow()).as("the follower goes on").isNotEmpty();
     }
     for (SimulatedNode node : bench.swarm.nodes()) {
       node.powerOn();
@@ -110,10 +119,25 @@ final class ComposeSlotLawsTest {
     }
     bench.swarm.run(Duration.ofMinutes(10));
     assertThat(running("app").heldAddresses()).isEqualTo(virtualIps("app"));
+    assertThat(follow()).containsExactly(running("app").status().containerId());
     bench.remove("app");
     bench.remove("pair");
     bench.swarm.run(Duration.ofMinutes(1));
     assertThat(bench.swarm.view().tasks()).isEmpty();
+    assertThat(follow()).isEmpty();
+  }
+
+  /** Does with the events what Compose does. */
+  private List<String> follow() {
+    for (FollowedSlots.Change change :
+        follower.changes(bench.swarm.view(), bench.swarm.clock().instant())) {
+      if (!change.isStart()) {
+        assertThat(followed.remove(change.container())).as("%s had started", change).isTrue();
+      } else if (!followed.contains(change.container())) {
+        followed.add(change.container());
+      }
+    }
+    return followed;
   }
 
   @Test

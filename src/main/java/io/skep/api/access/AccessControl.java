@@ -127,7 +127,7 @@ public final class AccessControl implements RequestFilter {
         compose.answer(
             request,
             sent,
-            swarm.view().current(),
+            swarm.view(),
             () -> trusted ? Rights.ALL : identities.rights(request.principal()));
     if (toCompose.isPresent()) {
       request.answerWith(toCompose.get());

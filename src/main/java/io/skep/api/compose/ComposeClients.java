@@ -9,6 +9,7 @@ import io.skep.api.http.message.Headers;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.model.Default;
 import io.skep.state.ComposeStacks;
+import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.util.List;
@@ -42,8 +43,9 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
    * @param sent its target before access control has narrowed it
    */
   public Optional<ApiResponse> answer(
-      IncomingRequest request, RequestTarget sent, SwarmView view, Supplier<Rights> rights)
+      IncomingRequest request, RequestTarget sent, LiveView live, Supplier<Rights> rights)
       throws IOException {
+    SwarmView view = live.current();
     Headers headers = request.head().headers();
     boolean isShown = isShownStacks(headers, view.defaults());
     if (!isShown && !isFrom(FIRST_AGENT, headers, view.defaults())) {
@@ -57,6 +59,9 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
       return isShown
           ? new ProjectList(engines, engine, stacks, rights.get()).answer(sent)
           : Optional.empty();
+    }
+    if (isShown && sent.segments().equals(List.of("events"))) {
+      return new ProjectEvents(live, rights.get()).answer(sent);
     }
     return new ProjectChanges(engine, stacks, rights.get(), request).refusal();
   }

@@ -69,6 +69,14 @@ public record Task(
     return isWanted() && !state().isTerminal();
   }
 
+  /** Whether its node has reported that it started the container, or failed to. */
+  public boolean hasStarted() {
+    return runningAt != null
+        || state() == TaskState.FAILED
+        || state() == TaskState.COMPLETE
+        || status.hasStartedContainer();
+  }
+
   /** Whether the task is wanted and in state running, even if it is about to fail. */
   public boolean isRunning() {
     return isWanted() && state() == TaskState.RUNNING;

@@ -1,0 +1,74 @@
+package io.skep.api.compose;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Filters;
+import io.skep.api.http.Json;
+import io.skep.api.http.Query;
+import io.skep.api.http.RequestTarget;
+import io.skep.model.socket.LabelFilter;
+import io.skep.model.spec.ComposeLabels;
+import io.skep.orchestrator.FollowedSlots;
+import io.skep.state.ComposeStacks;
+import io.skep.state.LiveView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The events by which {@code docker compose logs --follow} goes on with a container that starts
+ * later. They come from the swarm, as the engine knows only the containers of its own node.
+ */
+record ProjectEvents(LiveView live, Rights rights) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * Returns the stream; empty unless it is for a stack. {@code docker compose events} does not
+   * filter by type, and gets the engine's events.
+   */
+  Optional<ApiResponse> answer(RequestTarget target) {
+    Map<String, List<String>> filters =
+        Filters.parse(Query.parse(target.rawQuery()).text("filters"), 400);
+    return LabelFilter.of(filters)
+        .value(ComposeLabels.PROJECT)
+        .filter(_ -> List.of("container").equals(filters.get("type")))
+        .filter(new ComposeStacks(live.current())::has)
+        .map(stack -> ApiResponse.stream(200, Optional.of("application/json"), events(stack)));
+  }
+
+  private Source<ByteString, ?> events(String stack) {
+    FollowedSlots slots =
+        new FollowedSlots(
+            stack, it -> rights.allow(new Action(Verb.READ, Kind.SERVICE, it.spec().labels())));
+    // Compose reads the containers that it has listed without an event.
+    var _ = slots.changes(live.current(), Instant.now());
+    return Source.tick(POLL_INTERVAL, POLL_INTERVAL, live)
+        .takeWhile(_ -> !live.hasEnded())
+        .mapConcat(_ -> slots.changes(live.current(), Instant.now()))
+        .map(ProjectEvents::line);
+  }
+
+  private static ByteString line(FollowedSlots.Change change) {
+    Instant now = Instant.now();
+    ObjectNode event =
+        Json.object()
+            .put("Type", "container")
+            .put("Action", change.isStart() ? "start" : "die")
+            .put("scope", "local")
+            .put("time", now.getEpochSecond())
+            .put("timeNano", ChronoUnit.NANOS.between(Instant.EPOCH, now));
+    ObjectNode attributes =
+        event.putObject("Actor").put("ID", change.container()).putObject("Attributes");
+    change.attributes().forEach(attributes::put);
+    return Json.line(event);
+  }
+}
