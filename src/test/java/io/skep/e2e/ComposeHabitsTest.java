@@ -166,6 +166,16 @@ final class ComposeHabitsTest {
                     + " wget -qO- 127.0.0.1"))
         .isEqualTo("rooms");
     docker("update --cpu-shares 512 inn-database");
+    String events = "events --since 1 --until 0s -f container=inn-database -f event=update";
+    await().untilAsserted(() -> assertThat(docker(events)).contains(db));
+    assertThat(
+            docker(
+                "run --rm --network inn_default --link inn-database:store busybox wget -qO- store"))
+        .isEqualTo("rooms");
+    docker("network connect bridge inn-database");
+    assertThat(docker("run --rm --link inn-database busybox wget -qO- inn-database"))
+        .isEqualTo("rooms");
+    docker("network disconnect bridge inn-database");
     docker("network create side");
     docker("network connect side inn-database");
     assertThat(docker("inspect -f {{.HostConfig.CpuShares}},{{.NetworkSettings.Networks}} " + db))

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,7 +41,10 @@ public record ContainerReferences(ContainerNames names) {
     List<String> path = request.target().segments();
     String route = request.head().method() + " " + String.join("/", path);
     switch (route) {
-      case "GET containers/json" -> inFilter(request);
+      case "GET containers/json" -> inFilter(request, "name", Meant::name);
+      // The engine matches the start of a name, so the slot's later tasks count too.
+      case "GET events" ->
+          inFilter(request, "container", task -> task.name().replaceFirst("[^.]*$", ""));
       case "POST containers/create" -> inNewContainer(request);
       case "POST containers/prune" -> {}
       case "POST commit" ->
@@ -120,15 +125,10 @@ public record ContainerReferences(ContainerNames names) {
             .ifPresent(id -> config.put(field, JOINED + id));
       }
     }
-    if (config.path("VolumesFrom") instanceof ArrayNode sources) {
-      for (int i = 0; i < Math.min(sources.size(), MAX_NAMES); i++) {
-        String source = sources.get(i).asText();
-        String name = source.replaceFirst(":.*", "");
-        Optional<String> id = id(name, false, 400);
-        if (id.isPresent()) {
-          sources.set(i, id.get() + source.substring(name.length()));
-        }
-      }
+    inList(config.path("VolumesFrom"), _ -> "");
+    // In any other network, a link is only another name for one that resolves there.
+    if (config.path("NetworkMode").asText().matches("|default|bridge")) {
+      inList(config.path("Links"), name -> ":" + name);
     }
     if (!body.equals(sent)) {
       request.replaceBody(body);
@@ -136,24 +136,44 @@ public record ContainerReferences(ContainerNames names) {
   }
 
   /**
+   * Replaces the names in a list of {@code NAME} or {@code NAME:SUFFIX}.
+   *
+   * @param defaultSuffix what follows the ID in place of a name that stands alone
+   */
+  private void inList(JsonNode list, UnaryOperator<String> defaultSuffix) {
+    if (list instanceof ArrayNode items) {
+      for (int i = 0; i < Math.min(items.size(), MAX_NAMES); i++) {
+        String item = items.get(i).asText();
+        String name = item.replaceFirst(":.*", "");
+        String suffix =
+            item.equals(name) ? defaultSuffix.apply(name) : item.substring(name.length());
+        Optional<String> id = id(name, false, 400);
+        if (id.isPresent()) {
+          items.set(i, id.get() + suffix);
+        }
+      }
+    }
+  }
+
+  /**
    * Only a whole name adds its task, so that a script which removes {@code shop-*} spares those.
    */
-  private void inFilter(IncomingRequest request) {
+  private void inFilter(IncomingRequest request, String key, Function<Meant, String> added) {
     String text = request.query().text("filters");
-    if (!text.contains("\"name\"")) {
+    if (!text.contains('"' + key + '"')) {
       return;
     }
     Map<String, List<String>> filters = new HashMap<>(Filters.parse(text, 400));
-    List<String> asked = filters.getOrDefault("name", List.of());
+    List<String> asked = filters.getOrDefault(key, List.of());
     List<String> all = new ArrayList<>(asked);
     asked.stream()
         .limit(MAX_NAMES)
         .map(ONE_NAME::matcher)
         .filter(Matcher::matches)
         .flatMap(name -> names.meant(name.group(1).replace("\\", ""), false).stream())
-        .forEach(task -> all.add(task.name()));
+        .forEach(task -> all.add(added.apply(task)));
     if (all.size() > asked.size()) {
-      filters.put("name", all);
+      filters.put(key, all);
       request.replaceParameter("filters", Filters.encode(filters));
     }
   }
