@@ -9,6 +9,7 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,8 @@ record Change(@Nullable Record old, Record changed) {
       return this;
     }
     ServiceSpec before = old instanceof ServiceSpec spec ? spec : null;
-    boolean restarts =
-        before != null
-            && !before.label(RestartLabel.LABEL).equals(service.label(RestartLabel.LABEL))
-            && List.of(before.label(RestartLabel.LABEL), service.label(RestartLabel.LABEL))
-                .contains(now.label(RestartLabel.LABEL));
-    ServiceSpec after = marked(service, now, !restarts);
+    boolean keepsRestart = before == null || !isLastRestart(before, service, now);
+    ServiceSpec after = marked(service, now, keepsRestart);
     if (Autoscaling.isAsked(now)
         && Autoscaling.isAsked(after)
         && !now.replicas().equals(after.replicas())) {
@@ -45,7 +42,14 @@ record Change(@Nullable Record old, Record changed) {
               : before;
       after = after.withImage(now.image());
     }
-    return new Change(before == null ? null : marked(before, now, !restarts), after);
+    return new Change(before == null ? null : marked(before, now, keepsRestart), after);
+  }
+
+  /** Whether the change has restarted the service, and nothing else has restarted it since. */
+  private static boolean isLastRestart(ServiceSpec before, ServiceSpec after, ServiceSpec now) {
+    Optional<String> from = before.label(RestartLabel.LABEL);
+    Optional<String> to = after.label(RestartLabel.LABEL);
+    return !from.equals(to) && List.of(from, to).contains(now.label(RestartLabel.LABEL));
   }
 
   /** Returns the spec as the swarm would keep it, with its replicas within their bounds. */
