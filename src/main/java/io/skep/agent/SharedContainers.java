@@ -100,6 +100,15 @@ record SharedContainers(Engine engine) {
     return resolved;
   }
 
+  /** Returns the containers whose volumes the task gets. */
+  List<String> volumesFrom(AssignedTask task) {
+    return CONTAINER
+        .matcher(resolved(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
+        .results()
+        .map(container -> container.group(1))
+        .toList();
+  }
+
   /** Whether a container in whose namespace this one lives has ended since, which cuts it off. */
   boolean isLeftBehind(AssignedTask task, ContainerView container) {
     return follows(task)

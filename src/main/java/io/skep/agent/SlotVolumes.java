@@ -2,10 +2,10 @@ package io.skep.agent;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.Immutable;
 import io.skep.model.OneOff;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.AnonymousVolumes;
-import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.model.stack.StackSpec;
@@ -15,14 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a task the {@link AnonymousVolumes} of its slot. Blocks. */
 record SlotVolumes(Engine engine) {
-  private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
-
   /** Whether the task's slot keeps them. The command of {@code skep run} gets empty ones. */
   static boolean areKept(AssignedTask task) {
     return !OneOff.is(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
@@ -34,15 +31,7 @@ record SlotVolumes(Engine engine) {
       return given;
     }
     List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(given, List.of()));
-    List<String> volumesFrom =
-        CONTAINER
-            .matcher(
-                new SharedContainers(engine)
-                    .resolved(task)
-                    .getOrDefault(ContainerOption.VOLUMES_FROM, ""))
-            .results()
-            .map(container -> container.group(1))
-            .toList();
+    List<String> volumesFrom = new SharedContainers(engine).volumesFrom(task);
     for (String target : engine.imageVolumes(new KeptImage(engine, task).image(), volumesFrom)) {
       if (target.startsWith("/")
           && mounts.stream()
@@ -78,26 +67,25 @@ record SlotVolumes(Engine engine) {
                                 .has(volume))
                 .findFirst()
                 .orElse(own);
-    VolumeOptions options =
-        Objects.requireNonNullElse(
-            mount.volumeOptions(), new VolumeOptions(false, null, null, null));
+    VolumeOptions options = mount.volumeOptions();
     Map<String, String> labels =
-        new TreeMap<>(Objects.requireNonNullElse(options.labels(), Map.of()));
+        new TreeMap<>(Immutable.sortedOrEmpty(options == null ? null : options.labels()));
     String stack = task.serviceLabels().get(StackSpec.NAMESPACE);
     if (stack != null) {
       labels.put(StackSpec.NAMESPACE, stack);
     }
     return new Mount(
-        "volume",
-        name,
-        target,
-        mount.readOnly(),
-        mount.consistency(),
-        null,
-        new VolumeOptions(options.noCopy(), labels, options.subpath(), options.driverConfig()),
-        null,
-        null,
-        null);
+            "volume",
+            name,
+            target,
+            mount.readOnly(),
+            mount.consistency(),
+            null,
+            options,
+            null,
+            null,
+            null)
+        .withVolumeLabels(labels);
   }
 
   /** A recorded volume stays the slot's even while it is missing, so that the gate judges it. */

@@ -55,17 +55,7 @@ public final class ProjectLabels {
     labels.putIfAbsent(
         ComposeLabels.VOLUME,
         name.startsWith(project + "_") ? name.substring(project.length() + 1) : name);
-    return new Mount(
-        mount.type(),
-        name,
-        mount.target(),
-        mount.readOnly(),
-        mount.consistency(),
-        null,
-        new VolumeOptions(options.noCopy(), labels, options.subpath(), options.driverConfig()),
-        null,
-        null,
-        null);
+    return mount.withVolumeLabels(labels);
   }
 
   private static Optional<String> project(AssignedTask task) {

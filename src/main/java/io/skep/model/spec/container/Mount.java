@@ -5,6 +5,8 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import io.skep.model.spec.fault.SpecFaults;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A mount of a container: a host directory, a volume, a tmpfs or the like. */
@@ -38,6 +40,15 @@ public record Mount(
         imageOptions,
         tmpfsOptions,
         clusterOptions);
+  }
+
+  /** Returns the same mount of a volume, with these labels for a volume that it creates. */
+  public Mount withVolumeLabels(Map<String, String> labels) {
+    VolumeOptions old =
+        Objects.requireNonNullElse(volumeOptions, new VolumeOptions(false, null, null, null));
+    VolumeOptions options =
+        new VolumeOptions(old.noCopy(), labels, old.subpath(), old.driverConfig());
+    return new Mount(type, source, target, readOnly, consistency, null, options, null, null, null);
   }
 
   /** Returns the form that Swarm stores; a mount without a type is a bind mount. */
