@@ -92,6 +92,12 @@ step 3 'remove the containers of Compose beside a stack of their name' '
   status create old_app --label com.docker.stack.namespace=old busybox sleep 999; runs old_app 1
   status compose down; docker -H "$ENGINE" ps -aq --filter name=old-app | wc -l
   containers old_app | wc -l; status docker service rm old_app'
+step 3 'docker stop for a service of a Compose file' '
+  echo "services: {app: {image: busybox, command: sleep 999, init: true, restart: always}}" >held.yaml
+  status skep deploy -c held.yaml --resolve-image never held; runs held_app 1
+  first=$(docker service ps -q held_app); status docker stop "$(containers held_app)"
+  soon "docker service ps -q held_app | grep -v $first"; runs held_app 1
+  status docker service rm held_app'
 step 3 'a one-off command' 'skep run web -- sh -c "echo \$A; exit 3"; echo "exit $?"'
 step 3 'drain the only node' '
   node=$(docker node ls -q); status skep drain --deadline 5s "$node"
