@@ -172,6 +172,29 @@ final class DataMoveTest {
   }
 
   @Test
+  void aStoppedServiceIsNeitherLeftWithoutItsDataNorStartedSo() {
+    SkepDaemon manager = swarm.daemon(0);
+    String container = running(from);
+    manager.skep("stop", "db").orThrow();
+    assertThat(manager.skep("drain", "carry" + from).err())
+        .contains("tasks of db would start without their data");
+
+    swarm.docker(0).ok("node", "update", "--availability=drain", "carry" + from);
+    Ran refused = manager.skep("start", "db");
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.out() + refused.err())
+        .contains(
+            "volume data is on carry" + from,
+            "skep data move db.1",
+            "--label-rm io.skep.stopped db");
+
+    manager.skep("data", "move", "--yes", "db.1").orThrow();
+    swarm.docker(0).ok("service", "update", "-d", "--label-rm", "io.skep.stopped", "db");
+    await().until(() -> !running(to).isEmpty());
+    hasMovedWhole(container);
+  }
+
+  @Test
   void theTaskRunsOnIfTheNewHostLosesItsPower() {
     String container = running(from);
     drainUntilMidCopy();

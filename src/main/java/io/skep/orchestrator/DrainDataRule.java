@@ -1,7 +1,17 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.service.Service;
+import io.skep.model.NodeId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -12,19 +22,49 @@ public final class DrainDataRule {
   private DrainDataRule() {}
 
   /**
-   * Returns the names of the services whose tasks would start without their local volumes.
+   * Returns the names of the services whose tasks would start without their local volumes. That
+   * includes stopped services, whose tasks would do so at their next start.
    *
    * @param fromDeployments the services that a deployment under way, or its rollback, would start
    *     without their data. They count too, because the forecast knows only the tasks that exist.
    */
   public static List<String> servicesLeavingData(
-      SwarmView view, DrainForecast forecast, List<String> fromDeployments) {
+      SwarmView view, NodeId node, DrainForecast forecast, List<String> fromDeployments) {
     Stream<String> fromForecast =
         forecast.services().entrySet().stream()
             .filter(
                 each ->
                     each.getValue().moves().stream().anyMatch(move -> !move.leftBehind().isEmpty()))
             .map(each -> view.service(each.getKey()).orElseThrow().value().name());
-    return Stream.concat(fromForecast, fromDeployments.stream()).distinct().toList();
+    Stream<String> stopped =
+        view.services().values().stream()
+            .map(Versioned::value)
+            .filter(service -> service.isStopped() && leavesData(view, service.spec(), node))
+            .map(Service::name)
+            .sorted();
+    return Stream.of(fromForecast, stopped, fromDeployments.stream())
+        .flatMap(Function.identity())
+        .distinct()
+        .toList();
+  }
+
+  /** Whether a task with this spec would start elsewhere, without the data that the node has. */
+  public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
+    DataPolicy policy = view.dataPolicy(spec);
+    List<String> volumes =
+        Optional.ofNullable(spec.taskTemplate()).map(LocalVolumes::withHomes).orElse(List.of());
+    return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)
+        && view.shared().homes().of(String.valueOf(spec.name())).values().stream()
+            .flatMap(slot -> slot.of(volumes).stream())
+            .anyMatch(home -> home.node().equals(node))
+        && fitsElsewhere(view, spec, node);
+  }
+
+  private static boolean fitsElsewhere(SwarmView view, ServiceSpec spec, NodeId node) {
+    Placement placement =
+        Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
+    return view.nodes().entrySet().stream()
+        .filter(other -> !other.getKey().equals(node))
+        .anyMatch(other -> Eligibility.meets(other.getKey(), other.getValue().value(), placement));
   }
 }

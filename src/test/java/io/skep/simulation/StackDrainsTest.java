@@ -51,8 +51,9 @@ final class StackDrainsTest {
             bench.swarm.user(),
             () -> new TaskId(ids.next()),
             Effort.FULL);
-    assertThat(DrainDataRule.servicesLeavingData(view, forecast, List.of())).isEmpty();
-    assertThat(DrainDataRule.servicesLeavingData(view, forecast, List.of("s_db")))
+    assertThat(DrainDataRule.servicesLeavingData(view, bench.node("n1"), forecast, List.of()))
+        .isEmpty();
+    assertThat(DrainDataRule.servicesLeavingData(view, bench.node("n1"), forecast, List.of("s_db")))
         .containsExactly("s_db");
     bench.availability(bench.node("n1"), "drain");
     Deployment end = bench.end(id);

@@ -15,6 +15,7 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.DeploymentId;
+import io.skep.model.NodeId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.ServiceSpec;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stacks and services are stopped, started and restarted. {@link StackLaws} checks the order. */
@@ -278,6 +280,25 @@ class StackOperationsTest {
       operate(RESTART, "a");
     }
     assertThat(changed(bench.operation(STOP))).containsExactly("s_b", "s_a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"START, drain", "START, pause", "RESTART, pause"})
+  void noOperationBeginsWithoutTheData(Operation operation, String availability) {
+    format = "stack";
+    deploy("db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}]}");
+    NodeId home = tasks("db").findFirst().orElseThrow().nodeId();
+    if (operation == START) {
+      operate(STOP);
+    }
+    bench.availability(home, availability);
+    run(600);
+
+    assertThat(bench.forecast(bench.operation(operation)).refusals()).isNotEmpty();
+
+    bench.availability(home, "active");
+    operate(operation);
+    assertThat(tasks("db").filter(Task::isRunning).map(Task::nodeId)).containsExactly(home);
   }
 
   private void assertEachRanOnceInOrder() {

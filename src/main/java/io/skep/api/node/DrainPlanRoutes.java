@@ -94,7 +94,7 @@ public record DrainPlanRoutes(Gate gate) {
     List<DrainConflict> conflicts = DrainConflict.of(view, node);
     List<String> fromDeployments =
         conflicts.stream().flatMap(each -> each.withData().stream()).toList();
-    DrainDataRule.servicesLeavingData(view, forecast, fromDeployments)
+    DrainDataRule.servicesLeavingData(view, node, forecast, fromDeployments)
         .forEach(json.putArray("leavesData")::add);
     for (DrainConflict each : conflicts) {
       ObjectNode deployment =

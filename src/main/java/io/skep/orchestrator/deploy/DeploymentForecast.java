@@ -15,13 +15,16 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
+import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.OneOff;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DeploymentOrder;
@@ -110,7 +113,28 @@ public final class DeploymentForecast {
                                           + waiting.getFirst().slotName())
                               .orElse(""))));
     }
+    started.changes().services().forEach(forecast::requireData);
     return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
+  }
+
+  /** Whoever starts or restarts a service expects its data, so no slot may begin without them. */
+  private void requireData(ServiceStep step) {
+    if ((step.starts() || started.spec().operation() != null)
+        && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
+      String empty =
+          step.starts()
+              ? "; to start it empty, run 'docker service update --label-rm %s %s'"
+                  .formatted(StoppedLabel.LABEL, step.name())
+              : "";
+      moves.getOrDefault(step.name(), List.of()).stream()
+          .filter(move -> !move.leftBehind().isEmpty())
+          .map(
+              move ->
+                  "%1$s.%2$d: it %3$s; make that node available, or run 'skep data move %1$s.%2$d'%4$s"
+                      .formatted(
+                          step.name(), move.slot(), LeftData.words(move.leftBehind()), empty))
+          .forEach(refusals::add);
+    }
   }
 
   /** The scheduler has Swarm's words, which name neither the volume nor its driver. */
