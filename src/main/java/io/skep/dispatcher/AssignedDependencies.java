@@ -65,6 +65,7 @@ final class AssignedDependencies {
     boolean hasRecords = view.allows(Feature.VOLUME_RECORDS);
     List<SlotData.Home> homes =
         node == null || hasRecords ? List.of() : homes(view, task, id, node);
+    SlotAddresses addresses = new SlotAddresses(view);
     return new TaskDependencies(
         text(said == null ? null : said.hostname()),
         text(platform == null ? null : platform.os()),
@@ -91,7 +92,8 @@ final class AssignedDependencies {
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
             : null,
-        new SlotAddresses(view).appliesTo(task),
+        addresses.appliesTo(task),
+        addresses.appliesTo(task) && !addresses.isBehindVirtualIp(task),
         isToStart(task) ? previousContainer(view, task) : null);
   }
 

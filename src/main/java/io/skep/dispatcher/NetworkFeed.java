@@ -121,7 +121,17 @@ public final class NetworkFeed {
           }
         }
         case NETWORK -> networks.add(new NetworkId(id));
-        case SERVICE -> services.add(new ServiceId(id));
+        case SERVICE -> {
+          ServiceId service = new ServiceId(id);
+          services.add(service);
+          if (!before
+              .shared()
+              .addresses()
+              .of(service)
+              .equals(after.shared().addresses().of(service))) {
+            tasks.addAll(after.tasksOf(service)); // Their aliases depend on its virtual IPs.
+          }
+        }
         case TASK -> {
           tasks.add(new TaskId(id));
           after

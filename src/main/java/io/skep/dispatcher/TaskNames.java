@@ -80,11 +80,14 @@ final class TaskNames {
    * aliases of its service before it is ready, so that its program can bind to them.
    */
   private static List<String> underCompose(SwarmView view, Task task) {
-    if (!ComposeService.is(task.spec()) || OneOff.is(task.serviceId())) {
+    SlotAddresses addresses = new SlotAddresses(view);
+    if (!ComposeService.is(task.spec())
+        || OneOff.is(task.serviceId())
+        || addresses.isBehindVirtualIp(task)) {
       return List.of();
     }
     Set<String> names = new LinkedHashSet<>();
-    if (new SlotAddresses(view).appliesTo(task)) {
+    if (addresses.appliesTo(task)) {
       List<List<String>> byNetwork =
           Objects.requireNonNullElse(task.spec().networks(), List.<NetworkAttachment>of()).stream()
               .map(network -> Objects.requireNonNullElse(network.aliases(), List.<String>of()))

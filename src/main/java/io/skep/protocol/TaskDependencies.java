@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *     instead.
  * @param asCompose whether the task has Compose's rules in a swarm with {@link
  *     io.skep.model.Default#COMPOSE_CONTAINERS}
+ * @param ownAddress whether the name of its service leads to its own address, and so needs no entry
+ *     in its {@code /etc/hosts}
  * @param previousContainer until it runs: the ID of the container that it reuses; null if it gets a
  *     new one
  */
@@ -53,6 +55,7 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> required,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ExpectedVolume> localVolumes,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean asCompose,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ownAddress,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String previousContainer) {
   /** No information. */
   public static final TaskDependencies NONE =
@@ -95,6 +98,7 @@ public record TaskDependencies(
         List.of(),
         null,
         false,
+        false,
         null);
   }
 
@@ -126,6 +130,7 @@ public record TaskDependencies(
         required,
         localVolumes,
         asCompose,
+        ownAddress,
         previousContainer);
   }
 }

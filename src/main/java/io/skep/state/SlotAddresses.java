@@ -70,6 +70,23 @@ public record SlotAddresses(SwarmView view) {
     return holders(service, address).allMatch(task -> task.status().wasStoppedByUser());
   }
 
+  /**
+   * Whether the task is in the first slot without having the virtual IP, like a container from
+   * before {@link Default#COMPOSE_CONTAINERS}. The service's names must then lead only to the
+   * virtual IP, as the task's own address ends with its container.
+   */
+  public boolean isBehindVirtualIp(Task task) {
+    return task.slot() == 1
+        && FixedAddresses.asked(task.spec()).isEmpty()
+        && task.heldAddresses().stream()
+            .filter(own -> !view.shared().ingress().equals(Optional.of(own.network())))
+            .anyMatch(
+                own ->
+                    in(own.network(), virtualIps(task.serviceId()))
+                        .filter(virtual -> !virtual.equals(own))
+                        .isPresent());
+  }
+
   /** Whether a task of the service has this address. */
   boolean isOfTask(ServiceId service, AllocatedAddress address) {
     return holders(service, address).findAny().isPresent();

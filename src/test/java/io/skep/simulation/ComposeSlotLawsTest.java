@@ -177,6 +177,11 @@ final class ComposeSlotLawsTest {
     bench.swarm.run(Duration.ofMinutes(1));
     assertThat(running("app").createdAt()).isAfter(first.createdAt());
     assertThat(running("app").addresses()).as("in its container").isEqualTo(first.addresses());
+    assertThat(NetworkFeed.all(bench.swarm.view()).tasks())
+        .flatMap(NetworkUpdate.TaskEndpoint::aliases)
+        .as("the names of first slots lead only to the virtual IPs, which last")
+        .contains("s-pair-2")
+        .doesNotContain("app", "s-app-1", "s-pair-1");
 
     bench.end(deploy(2));
     assertThat(running("app").addresses()).isEqualTo(virtualIps("app"));

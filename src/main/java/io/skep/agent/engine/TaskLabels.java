@@ -125,7 +125,7 @@ public final class TaskLabels {
     task.met()
         .volumes()
         .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
-    if (task.met().asCompose()) {
+    if (task.met().ownAddress()) {
       labels.put(OWN_ADDRESS, "");
     }
     labels.put(NODE_ID, task.nodeId().value());
