@@ -160,6 +160,35 @@ final class StackTakeOverTest {
         .anyMatch(it -> it.startsWith("container s-web-1: docker diff took too long"));
   }
 
+  @Test
+  void thePlanNamesAContainerWhoseNameIsLost() {
+    assertThat(bench.plan(FILES).warnings()).noneMatch(it -> it.contains("container_name"));
+    FoundContainer db = bench.on("n2").containers.removeFirst();
+    bench
+        .on("n2")
+        .containers
+        .add(
+            new FoundContainer(
+                db.id(),
+                "s_db_1",
+                db.image(),
+                true,
+                db.restart(),
+                "s",
+                db.directory(),
+                "db",
+                1,
+                db.mounts(),
+                db.ports()));
+    assertThat(bench.plan(FILES).warnings())
+        .anyMatch(it -> it.matches("container s_db_1: .* the name s-db-1; .*container_name.*"));
+    assertThat(
+            bench
+                .plan(FILES.replace("db: {image", "db: {container_name: s_db_1, image"))
+                .warnings())
+        .noneMatch(it -> it.contains("container_name"));
+  }
+
   private static Inventory.Link link(String container, String network) {
     return new Inventory.Link(container, "", network, "");
   }

@@ -3,6 +3,7 @@ package io.skep.orchestrator.deploy.draft;
 import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Feature;
+import io.skep.model.Immutable;
 import io.skep.model.NodeId;
 import io.skep.model.inventory.FoundContainer;
 import io.skep.model.inventory.FoundContainer.Mounted;
@@ -11,10 +12,12 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.stack.Dependency;
 import io.skep.orchestrator.deploy.Holdings;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
 import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -176,6 +179,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
                 .formatted(nodes.names(nodesOf(of(step)))));
       }
     }
+    steps().forEach(step -> of(step).forEach(each -> checkName(step, each.container())));
     concerned().forEach(this::checkOwnFiles);
     List<Placed> others =
         all.stream().filter(it -> it.container().mayRun() && !includes(it)).toList();
@@ -185,6 +189,24 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
           "no service takes the place of %s, which stay and cannot reach the stack"
               .formatted(words(others)));
     }
+  }
+
+  /** Compose 1 joins the parts of a name with underscores, and a stack may have another name. */
+  private void checkName(ServiceStep step, FoundContainer old) {
+    ServiceSpec spec = plan.spec(step);
+    TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
+    boolean isAlias =
+        Endpoints.networks(spec).stream()
+            .anyMatch(it -> it.aliases() != null && it.aliases().contains(old.name()));
+    ComposeService.containerName(
+            step.name(), Immutable.sortedOrEmpty(spec.labels()), task, old.slot())
+        .filter(name -> !name.equals(old.name()) && !isAlias)
+        .ifPresent(
+            name ->
+                remarks.warn(
+                    "container " + old.name(),
+                    "its name will not lead to the task, which has the name %s; if anything uses the old one, set it as container_name or as a network alias"
+                        .formatted(name)));
   }
 
   /**
