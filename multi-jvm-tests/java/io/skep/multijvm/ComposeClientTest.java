@@ -25,12 +25,14 @@ final class ComposeClientTest {
   private static final String PROJECT =
       """
       name: inn
+      volumes: {data: {}}
       services:
         db:
           image: busybox
           command: [sh, -c, "echo >>/starts; echo start $$(wc -l </starts); while :; do echo db on $$(hostname); sleep 1; done"]
           healthcheck: {test: "true", interval: 1s}
           stop_signal: SIGKILL
+          volumes: ["data:/d"]
           deploy: {labels: {team: a}}
       """;
 
@@ -87,6 +89,9 @@ final class ComposeClientTest {
         .containsExactlyInAnyOrder("inn-db-1,healthy", "inn_agent.host0,", "inn_agent.host1,");
     assertThat(compose("exec -T db hostname").orThrow()).contains(db);
     assertThat(compose("down").err()).contains("docker stack rm inn");
+    assertThat(compose("run --rm --no-deps db true").err())
+        .contains("volume is not on this host", "skep run")
+        .doesNotContain("--no-deps");
 
     Path log = folder.resolve("followed");
     Process follower =

@@ -3,6 +3,7 @@ package io.skep.e2e;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.model.UrlText;
 import io.skep.testbed.Advice;
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.DockerCli;
@@ -243,6 +244,22 @@ final class ComposeHabitsTest {
     for (String words : List.of("stop", "kill", "pause", "rm -fs")) {
       refused(words, "skep stop inn");
     }
+    refused("kill -s HUP web", "docker kill");
+    String ofProject =
+        "/containers/json?filters="
+            + UrlText.encode("{\"label\":[\"com.docker.compose.project=inn\"]}");
+    assertThat(
+            Ran.of(
+                    List.of(
+                        "curl",
+                        "-s",
+                        "-A",
+                        "docker-compose/1.29.2",
+                        "--unix-socket",
+                        daemon.uri().getPath(),
+                        "http://localhost" + ofProject))
+                .orThrow())
+        .contains("Compose 1 cannot show it");
     refused("run --rm -T web true", "--no-deps");
     assertThat(compose("run --rm -T --no-deps web wget -qO- db").orThrow()).contains("rooms");
 

@@ -55,10 +55,8 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
     if (stacks.services().isEmpty()) {
       return Optional.empty();
     }
-    if (sent.segments().equals(List.of("containers", "json"))) {
-      return isShown
-          ? new ProjectList(engines, engine, stacks, rights.get()).answer(sent)
-          : Optional.empty();
+    if (isShown && sent.segments().equals(List.of("containers", "json"))) {
+      return new ProjectList(engines, engine, stacks, rights.get()).answer(sent);
     }
     if (isShown && sent.segments().equals(List.of("events"))) {
       return new ProjectEvents(live, rights.get()).answer(sent);

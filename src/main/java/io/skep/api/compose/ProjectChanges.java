@@ -53,7 +53,7 @@ record ProjectChanges(
         // A one-off container may have volumes of its own.
         String name = request.json().path("Name").asText();
         yield refuse(
-            ComposeChange.CREATE,
+            ComposeChange.CREATE_VOLUME,
             project(request.json()).filter(_ -> stacks.mounting(name).isPresent()));
       }
       // Only down asks for these, which may be all that it does to a stack without containers.
@@ -63,6 +63,9 @@ record ProjectChanges(
               filter()
                   .value(ComposeLabels.NETWORK)
                   .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
+      // Later versions get a ProjectList.
+      case "GET /containers/json" ->
+          refuse(ComposeChange.LIST_BY_COMPOSE_1, filter().value(ComposeLabels.PROJECT));
       case "GET /images/json" ->
           refuse(ComposeChange.REMOVE, filter().value(ComposeLabels.PROJECT));
       default -> Optional.empty();

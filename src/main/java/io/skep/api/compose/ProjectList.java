@@ -68,14 +68,22 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
       all.addAll(plainContainers(target));
     }
     SwarmView view = stacks.view();
-    services.stream()
-        .filter(this::mayRead)
-        .flatMap(service -> TaskContainer.current(view, service).stream())
-        .filter(each -> stacks.labels(each.task()).filter(labels::passes).isPresent())
-        .filter(each -> view.node(each.node()).filter(it -> !it.value().isDown()).isPresent())
-        .collect(Collectors.groupingBy(TaskContainer::node))
-        .entrySet()
-        .stream()
+    List<TaskContainer> asked =
+        services.stream()
+            .filter(this::mayRead)
+            .flatMap(service -> TaskContainer.current(view, service).stream())
+            .filter(each -> stacks.labels(each.task()).filter(labels::passes).isPresent())
+            .toList();
+    List<TaskContainer> inReach =
+        asked.stream()
+            .filter(each -> view.node(each.node()).filter(it -> !it.value().isDown()).isPresent())
+            .toList();
+    // An empty list would pass for a project without containers, or without output.
+    if (inReach.isEmpty() && !asked.isEmpty() && labels.value(ComposeLabels.PROJECT).isPresent()) {
+      throw new ApiException(
+          502, "the node of %s is down".formatted(stacks.shownName(asked.getFirst().task())));
+    }
+    inReach.stream().collect(Collectors.groupingBy(TaskContainer::node)).entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
                 MAX_NODES_AT_ONCE, on -> tasksOn(on.getKey(), on.getValue(), query.flag("all"))))

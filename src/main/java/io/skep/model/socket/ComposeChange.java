@@ -6,11 +6,18 @@ import java.util.Optional;
 public enum ComposeChange {
   CREATE(
       "To apply its files, run 'skep deploy %1$s'. For a one-off command, use 'docker compose run --no-deps' or 'skep run'"),
+  CREATE_VOLUME(
+      "Its volume is not on this host. To apply its files, run 'skep deploy %1$s'. For a one-off command, use 'skep run'"),
   JOIN_NETWORK("Its network is not attachable; for a one-off command, use 'skep run'"),
-  START("To start it, run 'skep start %1$s'"),
-  RESTART("To restart it, run 'skep restart %1$s'"),
+  START("To start it, run 'skep start %1$s', or name a service, as in %1$s_SERVICE"),
+  RESTART("To restart it, run 'skep restart %1$s', or name a service, as in %1$s_SERVICE"),
   /** {@code docker compose down} begins with the same request as {@code docker compose stop}. */
-  STOP("To stop it, run 'skep stop %1$s'. To remove it, run 'docker stack rm %1$s'"),
+  STOP(
+      "To stop it, run 'skep stop %1$s', or name a service, as in %1$s_SERVICE. To remove it, run 'docker stack rm %1$s'"),
+  KILL("To stop it, run 'skep stop %1$s'. To send a signal to a container, use 'docker kill'"),
+  /** Compose 1 sees no tasks, so it would do nothing and exit with 0. */
+  LIST_BY_COMPOSE_1(
+      "Compose 1 cannot show it either; use a newer Compose, 'docker stack ps %1$s', 'skep logs %1$s' or 'skep stop %1$s'"),
   REMOVE("To remove it but not its volumes, run 'docker stack rm %1$s'");
 
   private final String remedy;
@@ -28,14 +35,15 @@ public enum ComposeChange {
           case "rename", "update" -> CREATE;
           case "start", "unpause" -> START;
           case "restart" -> RESTART;
-          case "stop", "kill", "pause" -> STOP;
+          case "stop", "pause" -> STOP;
+          case "kill" -> KILL;
           default -> null;
         });
   }
 
   /** Whether {@code docker compose down} may have asked for it. */
   public boolean isPartOfDown() {
-    return this == STOP || this == REMOVE;
+    return this == STOP || this == REMOVE || this == LIST_BY_COMPOSE_1;
   }
 
   /** Returns the message that refuses it. */
