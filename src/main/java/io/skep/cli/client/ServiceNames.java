@@ -2,6 +2,7 @@ package io.skep.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.Spelling;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +33,16 @@ public final class ServiceNames {
    */
   public record Match(String id, String name, String stack, boolean isNamed) {}
 
-  private record Listed(String id, String name, String stack) {
+  private record Listed(String id, String name, String stack, String containerName) {
+    /** Users of Compose name a service without its stack, or by one of its containers. */
+    boolean isMeantBy(String asked) {
+      String withoutSlot = asked.replaceFirst("[-.]\\d+$", "");
+      return name.equals(stack + "_" + asked)
+          || (!asked.isEmpty() && asked.equals(containerName))
+          || name.equals(withoutSlot)
+          || name.replaceFirst("_", "-").equals(withoutSlot);
+    }
+
     Match match(boolean isNamed) {
       return new Match(id, name, stack.isEmpty() ? name : stack, isNamed);
     }
@@ -53,7 +63,8 @@ public final class ServiceNames {
     return new Listed(
         service.path("ID").asText(),
         service.at("/Spec/Name").asText(),
-        service.at("/Spec/Labels").path(ServiceSpec.STACK_LABEL).asText());
+        service.at("/Spec/Labels").path(ServiceSpec.STACK_LABEL).asText(),
+        service.at("/Spec/Labels").path(ComposeService.CONTAINER_NAME_LABEL).asText());
   }
 
   private Stream<Match> resolve(List<Listed> all, String name) {
@@ -72,12 +83,11 @@ public final class ServiceNames {
         : named.stream().map(each -> each.match(true));
   }
 
-  /** Users of Compose are used to naming a service without its stack. */
   private static String hint(List<Listed> all, String name) {
     List<String> known =
         all.stream().flatMap(each -> Stream.of(each.name(), each.stack())).distinct().toList();
     return all.stream()
-        .filter(each -> each.name().equals(each.stack() + "_" + name))
+        .filter(each -> each.isMeantBy(name))
         .map(Listed::name)
         .findFirst()
         .or(() -> Spelling.meant(name, known).filter(meant -> !meant.isEmpty()))

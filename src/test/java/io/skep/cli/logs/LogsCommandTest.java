@@ -61,7 +61,9 @@ class LogsCommandTest {
                   .path("text")
                   .asText())
           .isEqualTo("alone");
-      assertThat(daemon.skep("logs", "web").err()).contains("did you mean shop_web?");
+      for (String name : List.of("web", "shop_web.1", "shop-web-1")) {
+        assertThat(daemon.skep("logs", name).err()).contains("did you mean shop_web?");
+      }
       assertThat(daemon.skep("logs", "--tail=-1", "shop_web").err())
           .contains("--tail: -1 (expected");
       assertThat(daemon.skep("logs", "--since=soon", "shop_web").err())
