@@ -29,7 +29,7 @@ final class ComposeClientTest {
       services:
         db:
           image: busybox
-          command: [sh, -c, "echo >>/starts; echo start $$(wc -l </starts); while :; do echo db on $$(hostname); sleep 1; done"]
+          command: [sh, -c, "while :; do echo db on $$(hostname); sleep 1; done"]
           healthcheck: {test: "true", interval: 1s}
           stop_signal: SIGKILL
           volumes: ["data:/d"]
@@ -100,16 +100,30 @@ final class ComposeClientTest {
       await().untilAsserted(() -> assertThat(log).content().contains("db on " + db));
 
       swarm.host(1).docker().ok("kill", db);
-      await().untilAsserted(() -> assertThat(log).content().containsOnlyOnce("| start 2"));
+      awaitNextDatabase();
+      await().untilAsserted(() -> assertThat(log).content().contains("db-1  | db on " + db));
       skep("restart inn_db");
-      await().untilAsserted(() -> assertThat(log).content().containsOnlyOnce("| start 3"));
+      awaitNextDatabase();
+      await().untilAsserted(() -> assertThat(log).content().contains("db-1  | db on " + db));
       skep("stop inn");
       await("the end of docker compose logs").until(() -> !follower.isAlive());
       assertThat(follower.exitValue()).isZero();
       skep("start inn");
+      awaitNextDatabase();
     } finally {
       follower.destroyForcibly();
     }
+  }
+
+  /** The service has Swarm's rules because of its labels, so each task has a new container. */
+  private static void awaitNextDatabase() {
+    String last = db;
+    db =
+        await()
+            .until(
+                () -> swarm.host(1).docker().ok("ps", "-qf", "name=inn_db"),
+                id -> !id.isEmpty() && !id.equals(last));
+    await().until(() -> compose("ps --format {{.Health}} db").out().strip().equals("healthy"));
   }
 
   @Test
