@@ -149,7 +149,21 @@ public final class Main {
       parsed.commandSpec().commandLine().usage(System.out);
       return 0;
     }
+    requireDashesBeforeHelp(parsed.subcommand());
     return Terminal.run(parsed);
+  }
+
+  /**
+   * In {@code skep run db psql -h db}, Skep's help and exit code 0 would pass for the command's.
+   */
+  private static void requireDashesBeforeHelp(CommandLine.@Nullable ParseResult command) {
+    if (command != null
+        && command.commandSpec().name().equals("run")
+        && command.isUsageHelpRequested()
+        && command.hasMatchedPositional(1)) {
+      throw new ParameterException(
+          command.commandSpec().commandLine(), "put -- before a command that has options");
+    }
   }
 
   private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed)

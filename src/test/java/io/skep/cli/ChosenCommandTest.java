@@ -37,6 +37,15 @@ final class ChosenCommandTest {
   }
 
   @Test
+  void anOptionOfTheCommandToRunIsNotTakenForARequestForHelp() {
+    var forgotten = LocalDaemon.run(Main.commandLine(), "run", "db", "psql", "-h", "db");
+    assertThat(forgotten.exit()).isNotZero();
+    assertThat(forgotten.err()).contains("put -- before");
+    assertThat(LocalDaemon.run(Main.commandLine(), "run", "db", "-h").orThrow())
+        .contains("SERVICE --");
+  }
+
+  @Test
   void theHelpStartsWithTheEverydayCommandsAndHasOneLineForEach() {
     String help = LocalDaemon.run(Main.commandLine(), "--help").out();
     assertThat(help)
