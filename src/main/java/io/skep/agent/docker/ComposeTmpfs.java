@@ -3,6 +3,7 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.container.TmpfsOptions;
 import java.util.StringJoiner;
@@ -25,7 +26,7 @@ final class ComposeTmpfs {
     Predicate<JsonNode> isMoved =
         mount -> isTmpfs(mount) && (isOfCompose || given(mount).anyMatch(TmpfsOptions::isFurther));
     if (host.get("Mounts") instanceof ArrayNode mounts) {
-      if (isOfCompose) {
+      if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) {
         // Unlike a mount, the engine's own /dev/shm is shared by ipc: host or service:NAME.
         mounts
             .valueStream()

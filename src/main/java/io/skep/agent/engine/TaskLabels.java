@@ -72,6 +72,9 @@ public final class TaskLabels {
   /** The name that Compose would give the container. */
   public static final String COMPOSE_NAME = ComposeService.NAME_LABEL;
 
+  /** Marks a container that was created under {@link io.skep.model.Default#COMPOSE_CONTAINERS}. */
+  public static final String AS_COMPOSE = "io.skep.as-compose";
+
   /** Marks a container that the name of its service leads to directly, without a virtual IP. */
   public static final String OWN_ADDRESS = "io.skep.own-address";
 
@@ -125,6 +128,9 @@ public final class TaskLabels {
     task.met()
         .volumes()
         .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
+    if (task.met().asCompose()) {
+      labels.put(AS_COMPOSE, "");
+    }
     if (task.met().ownAddress()) {
       labels.put(OWN_ADDRESS, "");
     }
