@@ -3,6 +3,7 @@ package io.skep.e2e;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.agent.engine.OverlayNames;
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -246,6 +247,16 @@ final class ComposeLifeTest {
   /** Checks the files of all containers, and that names lead to the addresses that peers see. */
   private void check(String step) {
     starts.keySet().forEach(this::awaitStarts);
+    if (daemon != null) {
+      // The peers would learn any other hardware address at the start, and lose the container.
+      String back = "{{with index .NetworkSettings.Networks \"shop_back\"}}{{.%s}}{{end}}";
+      String app = container("app 1");
+      assertThat(host.docker().ok("inspect", "-f", back.formatted("MacAddress"), app))
+          .as("after " + step)
+          .isEqualTo(
+              OverlayNames.mac(
+                  host.docker().ok("inspect", "-f", back.formatted("IPAddress"), app)));
+    }
     String lookUp = "nslookup -type=a %s | sed -n '/^Name/,$s/^Address: //p' | sort";
     await("after " + step)
         .ignoreExceptions()
