@@ -245,21 +245,18 @@ final class ComposeHabitsTest {
       refused(words, "skep stop inn");
     }
     refused("kill -s HUP web", "docker kill");
-    String ofProject =
-        "/containers/json?filters="
-            + UrlText.encode("{\"label\":[\"com.docker.compose.project=inn\"]}");
-    assertThat(
-            Ran.of(
-                    List.of(
-                        "curl",
-                        "-s",
-                        "-A",
-                        "docker-compose/1.29.2",
-                        "--unix-socket",
-                        daemon.uri().getPath(),
-                        "http://localhost" + ofProject))
-                .orThrow())
-        .contains("Compose 1 cannot show it");
+    String ofProject = UrlText.encode("{\"label\":[\"com.docker.compose.project=inn\"]}");
+    for (String path : List.of("/networks/inn_default", "/containers/json?filters=" + ofProject)) {
+      List<String> asCompose1 =
+          List.of(
+              "curl",
+              "-sA",
+              "docker-compose/1.29.2",
+              "--unix-socket",
+              daemon.uri().getPath(),
+              "http://localhost" + path);
+      assertThat(Ran.of(asCompose1).orThrow()).contains("Compose 1 cannot show it");
+    }
     refused("run --rm -T web true", "--no-deps");
     assertThat(compose("run --rm -T --no-deps web wget -qO- db").orThrow()).contains("rooms");
 

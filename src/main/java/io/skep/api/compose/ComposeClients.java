@@ -61,6 +61,6 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
     if (isShown && sent.segments().equals(List.of("events"))) {
       return new ProjectEvents(live, rights.get()).answer(sent);
     }
-    return new ProjectChanges(engine, stacks, rights.get(), request).refusal();
+    return new ProjectChanges(engine, stacks, rights.get(), request, !isShown).refusal();
   }
 }

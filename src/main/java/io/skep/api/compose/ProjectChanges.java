@@ -31,7 +31,11 @@ import java.util.Optional;
  * compose run} is Compose's to create, stop and remove. Blocks.
  */
 record ProjectChanges(
-    EngineProxy engine, ComposeStacks stacks, Rights rights, IncomingRequest request) {
+    EngineProxy engine,
+    ComposeStacks stacks,
+    Rights rights,
+    IncomingRequest request,
+    boolean isCompose1) {
   /** Compose passes over a 409 for a volume or an image, and exits with 0. */
   private static final int REFUSED = 403;
 
@@ -42,6 +46,12 @@ record ProjectChanges(
     if (method.equals("POST") && path.size() == 3 && path.getFirst().equals("containers")) {
       return ComposeChange.ofContainer(path.getLast())
           .flatMap(change -> refuse(change, ofContainer(path.get(1))));
+    }
+    if (isCompose1
+        && method.equals("GET")
+        && path.size() == 2
+        && path.getFirst().equals("networks")) {
+      return refuse(ComposeChange.LIST_BY_COMPOSE_1, ofReplacedBridge(path.getLast()));
     }
     if (method.equals("DELETE") && path.size() == 2) {
       return refuse(ComposeChange.REMOVE, ofRemoved(path.getFirst(), path.getLast()));
@@ -98,6 +108,18 @@ record ProjectChanges(
       case "volumes" -> owner(kind, name).or(() -> stacks.mounting(name));
       default -> Optional.empty();
     };
+  }
+
+  /** Returns the project whose old bridge has the name of a network of the swarm. */
+  private Optional<String> ofReplacedBridge(String name) {
+    return Optional.ofNullable(
+            new LocalContainers(engine)
+                .labelsAt("/networks/" + UrlText.encode(name))
+                .get(ComposeLabels.PROJECT))
+        .filter(
+            _ ->
+                stacks.view().shared().networks().values().stream()
+                    .anyMatch(it -> it.value().name().equals(name)));
   }
 
   /** Returns the project or the stack that has created a network or volume of this host. */
