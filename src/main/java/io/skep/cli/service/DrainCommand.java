@@ -165,6 +165,10 @@ public final class DrainCommand implements Callable<Integer> {
     }
     if (!leaveData) {
       requireNoDataLeft(plan);
+    } else if (!servicesLeavingData(plan).isEmpty() && !options.json) {
+      consent
+          .text()
+          .println("the data of " + String.join(", ", servicesLeavingData(plan)) + " stay behind");
     }
     return consent.isGiven("Drain?", script);
   }

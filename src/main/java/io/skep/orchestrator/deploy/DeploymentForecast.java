@@ -17,6 +17,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
+import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
@@ -108,8 +109,11 @@ public final class DeploymentForecast {
                           new LocalData(view)
                               .awaitedHome(waiting.getFirst())
                               .map(
-                                  _ ->
-                                      "; if the data are lost, follow it with: skep data start-empty "
+                                  home ->
+                                      forecast.waysToKeepData(
+                                              waiting.getFirst().slotName(),
+                                              new LocalData(view).node(home))
+                                          + "; if the data are lost, follow it with: skep data start-empty "
                                           + waiting.getFirst().slotName())
                               .orElse(""))));
     }
@@ -121,20 +125,31 @@ public final class DeploymentForecast {
   private void requireData(ServiceStep step) {
     if ((step.starts() || started.spec().operation() != null)
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
-      String empty =
-          step.starts()
-              ? "; to start it empty, run 'docker service update --label-rm %s %s'"
-                  .formatted(StoppedLabel.LABEL, step.name())
-              : "";
       moves.getOrDefault(step.name(), List.of()).stream()
           .filter(move -> !move.leftBehind().isEmpty())
-          .map(
-              move ->
-                  "%1$s.%2$d: it %3$s; make that node available, or run 'skep data move %1$s.%2$d'%4$s"
-                      .formatted(
-                          step.name(), move.slot(), LeftData.words(move.leftBehind()), empty))
-          .forEach(refusals::add);
+          .forEach(move -> refusals.add(withoutData(step, move)));
     }
+  }
+
+  private String withoutData(ServiceStep step, Forecast.Move move) {
+    String slot = step.name() + "." + move.slot();
+    return "%s: it %s%s%s"
+        .formatted(
+            slot,
+            LeftData.words(move.leftBehind()),
+            waysToKeepData(slot, move.leftBehind().getFirst().node()),
+            step.starts()
+                ? "; to start it anyway, after the waiting time that it may have for its data, run 'docker service update -d --label-rm %s %s'"
+                    .formatted(StoppedLabel.LABEL, step.name())
+                : "");
+  }
+
+  /** Data can be moved only from a node that is up. */
+  private String waysToKeepData(String slot, NodeId home) {
+    return "; make that node available"
+        + (view.node(home).filter(node -> node.value().isReady()).isPresent()
+            ? ", or run 'skep data move " + slot + "'"
+            : "");
   }
 
   /** The scheduler has Swarm's words, which name neither the volume nor its driver. */
