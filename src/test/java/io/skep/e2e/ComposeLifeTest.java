@@ -168,6 +168,9 @@ final class ComposeLifeTest {
         if (!verb.equals("stop")) {
           starts.replaceAll((_, count) -> count + 1);
           check(verb);
+        } else if (daemon != null) {
+          // The start then creates the network again, under its usual name.
+          await().until(() -> !host.docker().ok("network", "ls").contains("shop_default"));
         }
       }
 
@@ -214,10 +217,12 @@ final class ComposeLifeTest {
       skep.skep("deploy", "-c", file.toString(), "--resolve-image=never", "shop").orThrow();
       exec("client 1", "echo 1 >/row");
 
-      host.docker().ok("rm", "-f", container("vpn 1"));
+      String vpn = container("vpn 1");
+      skep.skep("stop", "shop").orThrow();
+      host.docker().ok("rm", vpn);
+      skep.skep("start", "shop").orThrow();
 
       Pattern kept = Pattern.compile("shared namespace changed; .* stay in ([\\w.]+)");
-      await().until(() -> kept.matcher(skep.skep("log").orThrow()).find());
       String history = skep.skep("log").orThrow();
       assertThat(history).contains("in a new container, as the previous one was removed");
       String previous = kept.matcher(history).results().findFirst().orElseThrow().group(1);
