@@ -3,7 +3,6 @@ package io.skep.e2e;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.engine.OverlayNames;
 import io.skep.testbed.ComposeTools;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
@@ -253,14 +252,10 @@ final class ComposeLifeTest {
   private void check(String step) {
     starts.keySet().forEach(this::awaitStarts);
     if (daemon != null) {
-      // The peers would learn any other hardware address at the start, and lose the container.
-      String back = "{{with index .NetworkSettings.Networks \"shop_back\"}}{{.%s}}{{end}}";
-      String app = container("app 1");
-      assertThat(host.docker().ok("inspect", "-f", back.formatted("MacAddress"), app))
-          .as("after " + step)
-          .isEqualTo(
-              OverlayNames.mac(
-                  host.docker().ok("inspect", "-f", back.formatted("IPAddress"), app)));
+      // Traffic would correct a wrong entry, but only after seconds without an answer.
+      String wrong = "grep '^10\\.0\\..* 0x2 ' /proc/net/arp | grep -v ' 02:42:'; true";
+      await("the MAC addresses that a peer knows after " + step)
+          .untilAsserted(() -> assertThat(exec("pair 1", wrong)).isEmpty());
     }
     String lookUp = "nslookup -type=a %s | sed -n '/^Name/,$s/^Address: //p' | sort";
     await("after " + step)

@@ -3,7 +3,6 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.Engine;
-import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.UrlText;
 import java.util.List;
@@ -113,19 +112,15 @@ record ContainerSwap(EngineApi api, Engine engine) {
         .forEach(name -> forget(name, id));
     for (Map.Entry<String, JsonNode> network : fresh.at(NETWORKS).properties()) {
       if (!network.getKey().matches("host|none")) {
-        ObjectNode endpoint =
+        networks.disconnect(network.getKey(), id);
+        networks.connect(
+            network.getKey(),
+            id,
             network
                 .getValue()
                 .<ObjectNode>deepCopy()
-                .retain("IPAMConfig", "Links", "Aliases", "DriverOpts", "GwPriority");
-        String address = endpoint.at("/IPAMConfig/IPv4Address").asText();
-        // Engine 28 shows no MAC address before the first start, and would choose a random one.
-        if (!address.isEmpty()
-            && networks.named(network.getKey()).filter(OverlayJson::isOverlay).isPresent()) {
-          endpoint.put("MacAddress", OverlayNames.mac(address));
-        }
-        networks.disconnect(network.getKey(), id);
-        networks.connect(network.getKey(), id, endpoint);
+                .retain(
+                    "IPAMConfig", "Links", "Aliases", "MacAddress", "DriverOpts", "GwPriority"));
       }
     }
   }

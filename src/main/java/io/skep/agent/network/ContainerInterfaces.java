@@ -101,7 +101,8 @@ record ContainerInterfaces(
       for (String address : overlays.keySet()) {
         devices
             .with(address)
-            .ifPresent(device -> steps.attempt(address, () -> overlay(kernel, device, address)));
+            .ifPresent(
+                device -> steps.attempt(address, () -> overlay(kernel, pid, device, address)));
       }
       Link device = outer.isEmpty() ? null : devices.with(outer).orElse(null);
       if (device != null && !router.isEmpty()) {
@@ -124,9 +125,18 @@ record ContainerInterfaces(
     }
   }
 
-  private void overlay(Netlink kernel, Link device, String address) throws IOException {
+  private void overlay(Netlink kernel, long pid, Link device, String address) throws IOException {
     if (!device.mac().equals(OverlayNames.mac(address))) {
-      // Older clients cannot tell a newer engine the hardware address of an endpoint.
+      // Engine 28 chooses a random hardware address unless it got one with the container's
+      // creation.
+      // Peers may have learned that one, so the kernel is to announce the change.
+      Repairs announce = new Repairs(); // Its errors, as without IPv6, must not prevent the change.
+      for (String setting :
+          List.of(
+              "/proc/sys/net/ipv4/conf/" + device.name() + "/arp_notify",
+              HostIpv6.parameter(device.name(), "ndisc_notify"))) {
+        announce.attempt(setting, () -> new KernelSetting(setting, "1").writeIn(pid));
+      }
       kernel.change(LinkChanges.mac(device.index(), OverlayNames.mac(address)));
     }
     int mtu = overlays.getOrDefault(address, 0);
