@@ -202,7 +202,8 @@ final class TakeOverTest {
     try (SkepDaemon started = SkepDaemon.start(host)) {
       daemon = started;
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
-      Files.writeString(file, stack.formatted(0, "{type: bind, source: ./none, target: /d}", ""));
+      String missing = "{type: bind, source: ./none, target: /d, bind: {create_host_path: false}}";
+      Files.writeString(file, stack.formatted(0, missing, ""));
       host.docker().ok("network", "create", "--subnet", "10.55.0.0/16", "old");
       Files.writeString(
           file,
