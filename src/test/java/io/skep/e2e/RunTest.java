@@ -85,7 +85,8 @@ final class RunTest {
         "tty >tty; stty rows 31 cols 99; stty -g >before; skep run shop_web -- sh; echo code $?; stty -g | cmp - before";
     try (ShellSession user = open("script -qec '" + script + "' /dev/null")) {
       user.see("#");
-      user.type("while :; do stty size; sleep 0.2; done\r");
+      // The loop is a job of its own: an interactive shell goes on if Ctrl-C hits an ending child.
+      user.type("sh -c 'trap exit INT; while :; do stty size; sleep 0.2; done'\r");
       user.see("31 99");
       ok("stty -F $(cat tty) rows 40 cols 120");
       user.see("40 120");
