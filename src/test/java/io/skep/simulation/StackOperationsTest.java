@@ -301,6 +301,31 @@ class StackOperationsTest {
     assertThat(tasks("db").filter(Task::isRunning).map(Task::nodeId)).containsExactly(home);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"compose", "stack"})
+  void aRefusedStartAdvisesAMoveOnlyFromANodeThatIsUp(String readAs) {
+    format = readAs;
+    deploy("db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}]}");
+    NodeId home = tasks("db").findFirst().orElseThrow().nodeId();
+    operate(STOP);
+    bench.availability(home, "drain");
+    run(600);
+    assertThat(bench.forecast(bench.operation(START)).refusals())
+        .singleElement()
+        .asString()
+        .contains("make that node available, or run 'skep data move s_db.1'");
+
+    bench.swarm.nodes().stream()
+        .filter(it -> it.id().equals(home))
+        .forEach(SimulatedNode::powerOff);
+    run(600);
+    assertThat(bench.forecast(bench.operation(START)).refusals())
+        .singleElement()
+        .asString()
+        .contains("make that node available")
+        .doesNotContain("skep data move");
+  }
+
   private void assertEachRanOnceInOrder() {
     assertThat(created)
         .containsExactlyInAnyOrder("db.1", "web.1", "web.2", "agent.0", "agent.0", "agent.0")
