@@ -106,7 +106,7 @@ final class DrainCommandTest {
       assertThat(daemon.skep("drain", node).err()).contains("web would start without their data");
       assertThat(state()).isEqualTo("none");
       assertThat(daemon.skep("drain", node, "--leave-data").orThrow())
-          .contains("web.1: moved to", "is drained");
+          .contains("the data of web stay behind", "web.1: moved to", "is drained");
     }
   }
 
