@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import io.skep.api.domain.DomainRoutes;
 import io.skep.api.access.AccessRoutes;
 import io.skep.api.audit.DiffRoutes;
 import io.skep.api.audit.HistoryRoutes;
@@ -69,6 +70,7 @@ public final class NativeRoutes {
     new MovePlanRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new MoveRoutes(gate).addTo(routes);
     new DataRoutes(gate).addTo(routes);
+    new DomainRoutes(gate).addTo(routes);
     new VolumeOverview(gate).addTo(routes);
     new ReleaseRoute(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new TokenRoutes(gate).addTo(routes);

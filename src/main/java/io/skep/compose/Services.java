@@ -30,12 +30,14 @@ final class Services {
   private final Mounts mounts;
   private final OneHost oneHost;
   private final Ports ports;
+  private final Https https;
 
   Services(Project project, Networks networks) {
     this.project = project;
     this.networks = networks;
     this.ports = new Ports(project, networks);
     this.mounts = new Mounts(project);
+    this.https = new Https(project);
     this.oneHost = new OneHost(project, networks);
   }
 
@@ -78,7 +80,7 @@ final class Services {
     List<PortConfig> published =
         networks.publishes(service) ? ports.read(service, labels) : List.of();
     Options options = new Options();
-    List<NetworkAttachment> attachments = networks.attachments(service, options);
+    List<NetworkAttachment> attachments = https.read(service, labels, networks.attachments(service, options));
     ResourceRequirements resources = Scheduling.resources(project, service, options);
     TaskSpec task =
         new TaskSpec(

@@ -66,6 +66,11 @@ final class Value {
     return json.isArray();
   }
 
+  /** Returns the keys of a mapping. They do not count as asked for. */
+  List<String> keys() {
+    return json.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
   boolean has(String name) {
     return json.has(name);
   }

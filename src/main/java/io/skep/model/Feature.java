@@ -85,6 +85,8 @@ public enum Feature {
   STOPPED_SERVICES(5, "stopping, starting or restarting a service"),
   /** An earlier leader would ignore it. */
   DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
+  /** An earlier manager would pass over the key, and deploy the service without its domain. */
+  HTTPS_KEY(5, "the key x-skep-https"),
   MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
   /** An earlier manager would convert the files back, and an earlier node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),

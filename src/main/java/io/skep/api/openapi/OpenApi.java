@@ -36,6 +36,7 @@ public final class OpenApi {
           "tasks",
           "run",
           "plans",
+          "domains",
           "moves",
           "data",
           "canaries",

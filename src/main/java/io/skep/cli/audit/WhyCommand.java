@@ -67,6 +67,7 @@ public final class WhyCommand implements Callable<Integer> {
         out.println(chain.toPrettyString());
       } else {
         print(out, chain);
+        DomainLines.afterWhy(out, apiClient, chain);
         OutputLines.afterWhy(out, apiClient, chain);
         chain.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }

@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import io.skep.model.Feature;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -191,15 +192,25 @@ public final class ApiClient implements AutoCloseable {
   public boolean has(Default changed) {
     try (Response answer = open("/_ping")) {
       String said = String.valueOf(answer.getHeader(Default.HEADER));
-      return changed.isIn(
-          said.matches("\\d{1,4}")
-              ? Integer.parseInt(said)
-              : Release.named(
-                      String.valueOf(answer.getHeader("Server"))
-                          .replaceFirst("^Skep/(\\S+).*", "$1"))
-                  .orElse(Release.CURRENT)
-                  .format());
+      return changed.isIn(said.matches("\\d{1,4}") ? Integer.parseInt(said) : format(answer));
     }
+  }
+
+  /** Fails if the daemon is of a release that would pass over a feature silently. */
+  public void require(Feature feature) {
+    try (Response answer = open("/_ping")) {
+      if (!feature.isIn(format(answer))) {
+        throw new CommandFailed(feature.refusal().message());
+      }
+    }
+  }
+
+  /** Returns the format of the release that has answered. */
+  private static int format(Response answer) {
+    return Release.named(
+            String.valueOf(answer.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
+        .orElse(Release.CURRENT)
+        .format();
   }
 
   /** Sends a GET request and returns the response for streaming; the caller closes it. */

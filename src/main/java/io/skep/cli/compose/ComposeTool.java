@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @param legacy whether it is version 1, which Debian 12 has
  */
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
+  private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");
+
   static final String INSTALL =
       "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
 
@@ -57,10 +59,24 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     profiles.forEach(profile -> options.add("--profile=" + profile));
     sources.composeFiles().forEach(file -> options.add("--file=" + file));
     ObjectNode model = config(stack, options, sources.envFiles(), "json", warn);
-    if (!legacy && mayHaveClusterVolumes(model)) {
-      ClusterSpecs.copy(config(stack, options, sources.envFiles(), "yaml", _ -> {}), model);
+    // Compose prints keys that start with x- only as YAML.
+    if (!legacy && (mayHaveClusterVolumes(model) || mayHaveServiceKeys())) {
+      ObjectNode yaml = config(stack, options, sources.envFiles(), "yaml", _ -> {});
+      ClusterSpecs.copy(yaml, model);
+      for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
+        yaml.path("services")
+            .path(service.getKey())
+            .propertyStream()
+            .filter(entry -> entry.getKey().startsWith("x-skep"))
+            .forEach(
+                entry -> ((ObjectNode) service.getValue()).set(entry.getKey(), entry.getValue()));
+      }
     }
     return legacy ? LegacyModel.modernised(model, profiles) : model;
+  }
+
+  private boolean mayHaveServiceKeys() {
+    return sources.survey().texts().values().stream().anyMatch(SERVICE_KEY.asPredicate());
   }
 
   private boolean mayHaveClusterVolumes(JsonNode model) {

@@ -1,5 +1,7 @@
 package io.skep.cli.deploy;
 
+import io.skep.model.Feature;
+import io.skep.model.spec.TraefikRouters;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
@@ -170,6 +172,11 @@ public final class DeployCommand implements Callable<Integer> {
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));
+    if (body.at("/compose/services").valueStream().anyMatch(it -> it.has(TraefikRouters.KEY))) {
+      try (ApiClient client = api.connect()) {
+        client.require(Feature.HTTPS_KEY);
+      }
+    }
     if ("always".equals(resolveImage)) {
       body.withObject("/compose").put(StackSpec.UPDATE_IMAGES, true);
     }

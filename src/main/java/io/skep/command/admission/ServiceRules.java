@@ -97,11 +97,13 @@ public final class ServiceRules {
               locks.together(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);
             });
     ReferenceRules.lock(spec, locks);
+    DomainRules.lock(spec, locks);
     return new AdmissionRule(
         locks.all(),
         now ->
             against(now, id, spec, publishes)
                 .or(() -> PublishedPortRules.tooNew(now, before, spec))
+                .or(() -> DomainRules.against(now, id, before, spec))
                 .or(() -> DeviceRules.against(now, before, spec))
                 .or(() -> OptionRules.against(now, id, before, spec))
                 .or(() -> PinnedImageRules.against(now, before, spec))

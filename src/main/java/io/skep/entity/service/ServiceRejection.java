@@ -141,6 +141,20 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
+  /** A service of another stack has the domain. */
+  record DomainTaken(String domain, String service) implements ServiceRejection {
+    @Override
+    public Code code() {
+      return Code.INVALID_ARGUMENT;
+    }
+
+    @Override
+    public String message() {
+      return "domain %s is already in use by service %s; remove it there first"
+          .formatted(domain, service);
+    }
+  }
+
   /** All ports that the swarm can assign are in use. */
   record NoPortLeft() implements ServiceRejection {
     @Override

@@ -1,0 +1,49 @@
+package io.skep.cli.audit;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.regex.Matcher;
+import io.skep.cli.client.PastMoment;
+import java.util.regex.Pattern;
+import java.io.PrintWriter;
+import io.skep.model.UrlText;
+
+/** The lines of {@code skep why} about the domains of a service or a stack. */
+final class DomainLines {
+  private static final Pattern SUBJECT = Pattern.compile("(service|stack) (\\S+).*");
+
+  private DomainLines() {}
+
+  /** Prints each domain with its certificate, unless the story is about the past. */
+  static void afterWhy(PrintWriter out, ApiClient api, JsonNode story) {
+    Matcher subject = SUBJECT.matcher(story.path("subject").asText());
+    if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.VARIABLE, "").isEmpty()) {
+      return;
+    }
+    JsonNode answer;
+    try {
+      answer =
+          api.get("/skep/v1/domains?" + subject.group(1) + "=" + UrlText.encode(subject.group(2)));
+    } catch (CommandFailed _) {
+      return; // A manager of an earlier release, or one without a leader.
+    }
+    for (JsonNode site : answer.path("domains")) {
+      out.printf(
+          "  https://%s  %s%n",
+          site.path("domain").asText(), site.at("/certificate/summary").asText());
+    }
+    String proxy = answer.path("proxy").asText();
+    List<String> states = answer.path("domains").findValuesAsText("state");
+    if (proxy.isEmpty()) {
+      return;
+    }
+    if (states.contains("unreachable")) {
+      out.println("  Next: skep why " + proxy);
+    } else if (states.stream().anyMatch(state -> state.matches("missing|expiring|expired"))) {
+      out.println("  Next: skep logs " + proxy + "  # shows why no certificate has arrived");
+      out.println("  Next: skep restart " + proxy + "  # orders it again");
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.skep.command.admission;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.skep.model.Rejection;
+import io.skep.entity.service.Service;
+import io.skep.model.ServiceId;
+import io.skep.entity.service.ServiceRejection;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.SwarmView;
+import io.skep.model.spec.TraefikRouters;
+import io.skep.model.spec.TraefikRouters.Domain;
+
+/**
+ * Keeps a domain in one stack. Within a stack it may pass from one service to another, in either
+ * order; the conversion of the stack's files refuses a domain that two of them name.
+ */
+final class DomainRules {
+  private DomainRules() {}
+
+  static void lock(ServiceSpec spec, LockSet locks) {
+    TraefikRouters.domains(spec).forEach(domain -> locks.alone("domain " + domain.name()));
+  }
+
+  /** Refuses a spec that adds a domain which a service of another stack has. */
+  static Optional<Rejection> against(
+      SwarmView view, ServiceId self, @Nullable Service before, ServiceSpec spec) {
+    List<Domain> present = before == null ? List.of() : TraefikRouters.domains(before.spec());
+    Optional<String> stack = spec.label(ServiceSpec.STACK_LABEL);
+    return TraefikRouters.domains(spec).stream()
+        .filter(domain -> !present.contains(domain))
+        .flatMap(
+            domain ->
+                view.services().entrySet().stream()
+                    .filter(other -> !other.getKey().equals(self))
+                    .map(other -> other.getValue().value())
+                    .filter(
+                        other ->
+                            stack.isEmpty()
+                                || !stack.equals(other.spec().label(ServiceSpec.STACK_LABEL)))
+                    .filter(
+                        other ->
+                            TraefikRouters.domains(other.spec()).stream()
+                                .anyMatch(domain::conflictsWith))
+                    .<Rejection>map(
+                        other -> new ServiceRejection.DomainTaken(domain.name(), other.name())))
+        .findFirst();
+  }
+}

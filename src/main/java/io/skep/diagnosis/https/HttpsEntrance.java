@@ -1,0 +1,59 @@
+package io.skep.diagnosis.https;
+
+import java.util.Comparator;
+import io.skep.state.Endpoints;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import io.skep.state.LocalData;
+import java.util.Optional;
+import io.skep.model.ServiceId;
+import java.util.stream.Stream;
+import io.skep.state.SwarmView;
+import io.skep.entity.task.Task;
+
+/**
+ * The service that publishes port 443, and the addresses at which nodes that are up accept its
+ * connections.
+ */
+public record HttpsEntrance(String service, List<String> addresses) {
+  private static final int PORT = 443;
+
+  /** Returns the entrance of a swarm; empty if no service publishes the port. */
+  public static Optional<HttpsEntrance> of(SwarmView view) {
+    return view.services().entrySet().stream()
+        .flatMap(
+            entry ->
+                Endpoints.ports(entry.getValue().value().spec()).stream()
+                    .filter(port -> port.publishedPort() == PORT && "tcp".equals(port.protocol()))
+                    .map(
+                        _ ->
+                            new HttpsEntrance(
+                                entry.getValue().value().name(), addresses(view, entry.getKey()))))
+        .min(Comparator.comparing(HttpsEntrance::service));
+  }
+
+  /** The nodes of its tasks accept connections both in the routing mesh and in host mode. */
+  private static List<String> addresses(SwarmView view, ServiceId id) {
+    return view.tasksOf(id).stream()
+        .sorted()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(Task::isRunning)
+        .flatMap(task -> Stream.ofNullable(task.nodeId()))
+        .filter(node -> view.node(node).filter(it -> it.value().isReady()).isPresent())
+        .map(node -> new LocalData(view).host(node).address())
+        .toList();
+  }
+
+  /** Returns the certificate that a swarm serves for a domain. Blocks for up to a few seconds. */
+  public static ServedCertificate certificate(SwarmView view, String domain, Instant now) {
+    HttpsEntrance entrance = of(view).orElse(null);
+    if (entrance == null) {
+      return ServedCertificate.unreachable("no service publishes port " + PORT);
+    }
+    return entrance.addresses.isEmpty()
+        ? ServedCertificate.unreachable("no task of " + entrance.service + " runs")
+        : CertificateProbe.ask(
+            new InetSocketAddress(entrance.addresses.getFirst(), PORT), domain, now);
+  }
+}

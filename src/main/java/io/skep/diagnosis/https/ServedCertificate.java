@@ -1,0 +1,84 @@
+package io.skep.diagnosis.https;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.time.LocalDate;
+import org.jspecify.annotations.Nullable;
+import java.time.ZoneOffset;
+
+/**
+ * What a client gets when it asks the swarm for a domain over TLS.
+ *
+ * @param issuer empty unless there is a certificate for the domain
+ * @param summary the state in a sentence
+ */
+public record ServedCertificate(
+    State state, String issuer, @Nullable Instant notAfter, String summary) {
+  /** A certificate expires soon in this last part of its lifetime; a proxy renews it earlier. */
+  private static final int EXPIRING_DIVISOR = 6;
+
+  /** Only {@link #VALID} is good. */
+  public enum State {
+    VALID,
+    EXPIRING,
+    EXPIRED,
+    UNTRUSTED,
+    MISSING,
+    UNREACHABLE
+  }
+
+  static ServedCertificate unreachable(String why) {
+    return new ServedCertificate(State.UNREACHABLE, "", null, "not served, as " + why);
+  }
+
+  /**
+   * Judges the certificate of a handshake.
+   *
+   * @param names the DNS names in the certificate
+   * @param isTrusted whether its chain leads to a root that this node trusts
+   */
+  static ServedCertificate of(
+      String domain,
+      List<String> names,
+      String issuer,
+      Instant notBefore,
+      Instant notAfter,
+      boolean isTrusted,
+      Instant now) {
+    String wildcard = domain.replaceFirst("^[^.]+", "*");
+    if (names.stream()
+        .noneMatch(name -> name.equalsIgnoreCase(domain) || name.equalsIgnoreCase(wildcard))) {
+      return new ServedCertificate(
+          State.MISSING,
+          "",
+          null,
+          "no certificate yet; the domain must lead to the swarm's ports 80 and 443");
+    }
+    Instant soon =
+        notAfter.minus(Duration.between(notBefore, notAfter).dividedBy(EXPIRING_DIVISOR));
+    State state;
+    String rest;
+    if (now.isAfter(notAfter)) {
+      state = State.EXPIRED;
+      rest = "expired on %s";
+    } else if (!isTrusted) {
+      state = State.UNTRUSTED;
+      rest = "valid until %s, but this node does not trust its issuer";
+    } else if (now.isAfter(soon)) {
+      state = State.EXPIRING;
+      rest = "has not been renewed, and expires on %s";
+    } else {
+      state = State.VALID;
+      rest = "valid until %s";
+    }
+    return new ServedCertificate(
+        state,
+        issuer,
+        notAfter,
+        "certificate from "
+            + issuer
+            + ", "
+            + rest.replace("%s", LocalDate.ofInstant(notAfter, ZoneOffset.UTC).toString()));
+  }
+}

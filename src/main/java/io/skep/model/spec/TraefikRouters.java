@@ -1,0 +1,82 @@
+package io.skep.model.spec;
+
+import java.util.ArrayList;
+import io.skep.model.Immutable;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads and writes the labels by which Traefik sends the requests for a domain to a service. */
+public final class TraefikRouters {
+  /** The key of a service in a Compose file that names its domains and ports. */
+  public static final String KEY = "x-skep-https";
+
+  /** The overlay network in which the proxy reaches services. */
+  public static final String NETWORK = "proxy";
+
+  private static final String ENABLE = "traefik.enable";
+  private static final String OWN_PREFIX = "skep_";
+  private static final Pattern RULE = Pattern.compile("traefik\\.http\\.routers\\.([^.]+)\\.rule");
+  private static final Pattern HOST =
+      Pattern.compile("(?<![!\\w])Host\\(\\s*[`\"]([A-Za-z0-9.-]{1,253})[`\"]\\s*\\)");
+
+  /**
+   * A domain that a rule of a service names.
+   *
+   * @param isWhole whether the rule takes all requests for the domain, and not only some paths
+   * @param isFromKey whether the rule comes from {@link #KEY}
+   */
+  public record Domain(String name, boolean isWhole, boolean isFromKey) {
+    /**
+     * Whether two services would compete for the domain. Two rules that were written by hand never
+     * do, as their authors may have set priorities or entry points.
+     */
+    public boolean conflictsWith(Domain other) {
+      return name.equals(other.name) && isWhole && other.isWhole && (isFromKey || other.isFromKey);
+    }
+  }
+
+  private TraefikRouters() {}
+
+  /** Returns the domains of a service, in the order of its labels. */
+  public static List<Domain> domains(ServiceSpec spec) {
+    if (spec.label(ENABLE).filter("true"::equalsIgnoreCase).isEmpty()) {
+      return List.of();
+    }
+    List<Domain> domains = new ArrayList<>();
+    Immutable.sortedOrEmpty(spec.labels())
+        .forEach(
+            (key, rule) -> {
+              Matcher router = RULE.matcher(key);
+              if (router.matches()) {
+                boolean isWhole = HOST.matcher(rule).replaceAll("").matches("[\\s|()]*");
+                boolean isFromKey = router.group(1).startsWith(OWN_PREFIX);
+                HOST.matcher(rule)
+                    .results()
+                    .map(host -> host.group(1).toLowerCase(Locale.ROOT))
+                    .forEach(name -> domains.add(new Domain(name, isWhole, isFromKey)));
+              }
+            });
+    return domains;
+  }
+
+  /**
+   * Returns the labels that send a domain to a port. Each domain has its own router, and so its own
+   * certificate: a domain that leads elsewhere does not keep the others from getting theirs.
+   *
+   * @param hasVirtualIp whether the proxy can leave the choice of a task to the swarm
+   */
+  public static Map<String, String> labels(String domain, int port, boolean hasVirtualIp) {
+    String name = OWN_PREFIX + domain.replace('.', '_');
+    return Map.ofEntries(
+        Map.entry(ENABLE, "true"),
+        Map.entry("traefik.swarm.network", NETWORK),
+        Map.entry("traefik.swarm.lbswarm", String.valueOf(hasVirtualIp)),
+        Map.entry("traefik.http.routers." + name + ".rule", "Host(`" + domain + "`)"),
+        Map.entry("traefik.http.routers." + name + ".service", name),
+        Map.entry(
+            "traefik.http.services." + name + ".loadbalancer.server.port", String.valueOf(port)));
+  }
+}
