@@ -87,6 +87,8 @@ public enum Feature {
   DEFAULT_DATA_POLICY(5, "the swarm's default for io.skep.data.move"),
   /** An earlier manager would pass over the key, and deploy the service without its domain. */
   HTTPS_KEY(5, "the key x-skep-https"),
+  /** An earlier leader would run the restore command with the volumes of the backup. */
+  VOLUME_BACKUPS(5, "skep data restore"),
   MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
   /** An earlier manager would convert the files back, and an earlier node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),

@@ -1,5 +1,8 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.data.DataEvent;
+import io.skep.state.LocalData;
+import io.skep.state.VolumeBackups;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
@@ -57,7 +60,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
           draft,
           Math.max(node.createdIndex(), node.index()),
           task ->
-              isEvicted(id, node.value(), task.value())
+              isEvicted(view, id, node.value(), task.value())
                   ? rejected(now, task.value().status())
                   : withdrawal.of(task, now).orElse(task.value().status()));
     }
@@ -85,10 +88,13 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     }
   }
 
-  private static boolean isEvicted(NodeId id, Node node, Task task) {
+  /** The node with the data is a constraint of a backup task that has not started yet. */
+  private static boolean isEvicted(SwarmView view, NodeId id, Node node, Task task) {
     return !node.isDrained()
         && task.isRunnable()
-        && !Eligibility.meets(id, node, task.spec().placement());
+        && (!Eligibility.meets(id, node, task.spec().placement())
+            || (!task.hasStarted()
+                && new VolumeBackups(new LocalData(view)).leftBy(task).isPresent()));
   }
 
   private static TaskStatus rejected(Instant now, TaskStatus before) {
@@ -129,6 +135,13 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       case TaskEvent.TaskStatusChanged changed when changed.status().awaitsDisk() ->
           after.task(new TaskId(event.id())).stream()
               .flatMap(task -> Stream.ofNullable(task.value().nodeId()))
+              .collect(Collectors.toSet());
+      case DataEvent changed ->
+          changed.services().stream()
+              .flatMap(service -> new LocalData(before).of(service).stream())
+              .filter(record -> record.lastBackup() != null)
+              .map(record -> new LocalData(after).node(record.host()))
+              .filter(after.nodes()::containsKey)
               .collect(Collectors.toSet());
       default -> Set.of();
     };

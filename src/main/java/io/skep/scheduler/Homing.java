@@ -1,5 +1,8 @@
 package io.skep.scheduler;
 
+import io.skep.model.spec.BackupLabels;
+import io.skep.model.data.SlotUse;
+import io.skep.state.VolumeBackups;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -97,7 +100,8 @@ record Homing(
   }
 
   private Optional<Choice> withoutMoves(Task task) {
-    return ofJob(task)
+    return ofBackup(task)
+        .or(() -> ofJob(task))
         .or(
             () ->
                 homes(task).stream()
@@ -113,6 +117,30 @@ record Homing(
                                             service.value(),
                                             home,
                                             view.dataPolicy(service.value().spec())))));
+  }
+
+  /**
+   * A backup job goes to the node with the data. It waits while their slot runs without the data
+   * that it once had, so that an empty database does not become the latest backup.
+   */
+  private Optional<Choice> ofBackup(Task task) {
+    Service job = view.service(task.serviceId()).map(it -> it.value()).orElse(null);
+    if (job == null || !BackupLabels.isBackup(job.spec())) {
+      return Optional.empty();
+    }
+    LocalData data = new LocalData(view);
+    SlotUse user =
+        new VolumeBackups(data).sourceOf(task).map(VolumeBackups.Source::user).orElse(null);
+    if (user == null) {
+      return Optional.empty();
+    }
+    String lost = "waiting until %s has its data; see skep why %s";
+    return data.home(user)
+        .map(
+            home ->
+                data.hasOpenLoss(user)
+                    ? new Wait(home.node(), lost.formatted(user.slotName(), user.service()), null)
+                    : choose(task, job, home, new DataPolicy.Never()));
   }
 
   /**

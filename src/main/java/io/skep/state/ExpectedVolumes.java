@@ -55,6 +55,10 @@ public record ExpectedVolumes(LocalData data) {
         .flatMap(name -> data.find(node, name).stream())
         .toList()
         .forEach(record -> all.put(record.name(), ofTask(of(record, node), task)));
+    new VolumeBackups(data)
+        .leftBy(task)
+        .flatMap(this::elsewhere)
+        .ifPresent(volume -> all.put(volume.name(), volume));
     return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
   }
 

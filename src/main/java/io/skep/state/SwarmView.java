@@ -378,11 +378,18 @@ public record SwarmView(
         : DataPolicy.ofSwarm(spec.labels());
   }
 
-  /** Returns when the slots of a service may leave their data in this swarm. */
+  /**
+   * Returns when the slots of a service may leave their data in this swarm. A service whose volumes
+   * have a backup waits by default, as a restore is better than a start on an empty volume.
+   */
   public DataPolicy dataPolicy(ServiceSpec spec) {
+    DataPolicy usual =
+        new VolumeBackups(new LocalData(this)).hasBackup(String.valueOf(spec.name()))
+            ? new DataPolicy.Never()
+            : defaultDataPolicy();
     return has(Default.COMPOSE_WAITS)
-        ? DataPolicy.of(spec, defaultDataPolicy())
-        : DataPolicy.declared(spec).orElse(defaultDataPolicy());
+        ? DataPolicy.of(spec, usual)
+        : DataPolicy.declared(spec).orElse(usual);
   }
 
   /** Returns the format of the release whose defaults the swarm has. */

@@ -1,5 +1,9 @@
 package io.skep.state;
 
+import io.skep.model.spec.BackupLabels;
+import io.skep.model.data.LastBackup;
+import java.util.Objects;
+import io.skep.model.spec.TaskState;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.move.MoveSpec;
@@ -57,6 +61,9 @@ final class VolumeRecordFold {
           after
               .task(new TaskId(logged.id()))
               .ifPresent(task -> fold.started(before, task.value(), status));
+      case TaskEvent.TaskStatusChanged(TaskStatus status)
+          when status.state() == TaskState.COMPLETE ->
+          before.task(new TaskId(logged.id())).ifPresent(task -> fold.completed(task.value()));
       case MoveEvent.Step step ->
           after
               .shared()
@@ -134,6 +141,27 @@ final class VolumeRecordFold {
                 task,
                 take(data().host(node), name),
                 new SlotUse(service.name(), id, slot, source, Loss.NONE)));
+  }
+
+  /** Notes a run of a backup job. A one-off command of that job, such as a listing, is none. */
+  private void completed(Task task) {
+    NodeId node = task.nodeId();
+    if (node == null
+        || !"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
+        || !task.isRunnable()
+        || view.service(task.serviceId()).filter(it -> it.value().spec().runsToCompletion()).isEmpty()) {
+      return;
+    }
+    LastBackup backup =
+        new LastBackup(
+            task.serviceName(),
+            task.slot(),
+            Objects.requireNonNullElse(task.runningAt(), task.updatedAt()));
+    BackupLabels.volumes(task.spec()).stream()
+        .flatMap(name -> data().find(node, name).stream())
+        .filter(record -> !record.state().isLost())
+        .toList()
+        .forEach(record -> put(record.backedUpBy(backup)));
   }
 
   /** Notes the user of a volume, and the copies that its slot has left for this one. */
@@ -363,18 +391,27 @@ final class VolumeRecordFold {
   }
 
   private void returned(DataEvent.SlotsReturned event) {
+    LocalData earlier = data();
     event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
     for (DataEvent.Returned each : event.volumes()) {
       SlotUse user = each.user();
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
       copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
       VolumeRecord record = take(event.host(), each.volume());
+      // Restored data have the backup of the copy whose place they take.
+      VolumeRecord source =
+          earlier
+              .currentCopy(record, user)
+              .filter(_ -> BackupLabels.isRestored(each.copy(), each.volume()))
+              .or(() -> copy)
+              .orElse(record);
       put(
           record
+              .backedUpBy(source.lastBackup())
               .with(VolumeRecord.Content.of(CopyState.FILLED))
               .with(user)
               .madeCurrentAt(index)
-              .ownedBy(copy.orElse(record).owner()));
+              .ownedBy(source.owner()));
       boolean followsMove =
           data().of(user.service()).stream()
               .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrent(old, user));

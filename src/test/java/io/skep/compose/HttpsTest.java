@@ -41,7 +41,7 @@ final class HttpsTest {
     assertThat(spec.taskTemplate().networks())
         .containsExactly(
             new NetworkAttachment("proxy", null, null),
-            new NetworkAttachment("shop_default", List.of("web"), null));
+            new NetworkAttachment("shop_default", List.of("web", "shop-web-1"), null));
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import io.skep.model.DeploymentId;
 import io.skep.entity.deployment.DeploymentSpec;
@@ -80,7 +81,12 @@ final class StackDomainsTest {
           }
         }
       }
-      started.forEach(id -> bench.end(id, () -> assertThat(domains()).doesNotHaveDuplicates()));
+      while (started.stream()
+          .flatMap(id -> bench.swarm.view().shared().deployments().get(id).stream())
+          .anyMatch(deployment -> !deployment.state().hasEnded())) {
+        assertThat(domains()).doesNotHaveDuplicates();
+        bench.swarm.run(Duration.ofMillis(500));
+      }
       assertThat(domains()).isNotEmpty().doesNotHaveDuplicates();
     }
   }

@@ -37,6 +37,6 @@ public final class Requests {
   public static RunRequest shell(@Nullable Long slot, boolean detach) {
     List<String> sh = List.of("sh");
     return new RunRequest(
-        sh, List.of(), "", "", List.of(), slot, "", false, false, detach, false, false);
+        sh, List.of(), "", "", List.of(), slot, "", false, false, detach, false, false, null);
   }
 }

@@ -1,5 +1,12 @@
 package io.skep.api.data;
 
+import io.skep.model.spec.BackupLabels;
+import io.skep.orchestrator.data.BackupRestore;
+import io.skep.model.spec.container.ContainerSpec;
+import java.util.Objects;
+import io.skep.entity.task.Task;
+import io.skep.model.TaskId;
+import io.skep.state.VolumeBackups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
@@ -57,6 +64,9 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
             .map(user -> DataPolicy.text(data.policy(user)))
             .distinct()
             .collect(Collectors.joining(", ")));
+    json.put("needsBackup", new VolumeBackups(data).lacksBackup(record));
+    Optional.ofNullable(record.lastBackup())
+        .ifPresent(backup -> json.put("lastBackup", backup.startedAt().toString()));
     ArrayNode slots = json.putArray("users");
     for (SlotUse user : users) {
       ObjectNode slot =
@@ -120,6 +130,32 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
         .flatMap(survey -> survey.volume(record.name()))
         .filter(volume -> volume.exists() && volume.obstacle().isEmpty())
         .ifPresent(volume -> json.put("bytes", volume.bytes()));
+    return json;
+  }
+
+  /** Returns the plan of a restore, with the task that an earlier command has started for it. */
+  ObjectNode restore(BackupRestore.Plan plan, Optional<TaskId> run) {
+    ObjectNode json =
+        Json.object()
+            .put("slot", plan.slot())
+            .put("job", plan.job().name())
+            .put("node", plan.node().value())
+            .put("setsDataAside", plan.setsDataAside());
+    BackupLabels.restoreCommand(plan.job().spec()).forEach(json.putArray("command")::add);
+    plan.effects().forEach(json.putArray("effects")::add);
+    run.ifPresent(
+        id -> {
+          Task task = data.view().task(id).orElseThrow().value();
+          ArrayNode command =
+              json.putObject("run")
+                  .put("id", id.value())
+                  .put("node", Objects.toString(task.nodeId(), ""))
+                  .putArray("command");
+          Optional.ofNullable(task.spec().containerSpec())
+              .map(ContainerSpec::command)
+              .orElse(List.of())
+              .forEach(command::add);
+        });
     return json;
   }
 }

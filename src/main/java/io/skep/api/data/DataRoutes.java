@@ -1,5 +1,8 @@
 package io.skep.api.data;
 
+import io.skep.orchestrator.data.BackupRestore;
+import io.skep.api.http.BoundedNumber;
+import io.skep.model.TaskId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
@@ -59,6 +62,13 @@ public record DataRoutes(Gate gate) {
         repair(Set.of("slot"), (repairs, body) -> repairs.startEmpty(slot(body))));
     routes.post(
         "/skep/v1/services/{id}/data/accept", repair(Set.of(), (repairs, _) -> repairs.accept()));
+    routes.get("/skep/v1/services/{id}/data/restore", gate.reading(this::planRestore));
+    routes.post(
+        "/skep/v1/services/{id}/data/restore",
+        repair(
+            Set.of("run"),
+            (repairs, body) ->
+                new BackupRestore(repairs.data(), repairs.service()).finish(run(body))));
     routes.post(
         "/skep/v1/services/{id}/data/return",
         repair(
@@ -105,6 +115,29 @@ public record DataRoutes(Gate gate) {
           json.putArray("volumes").addAll(new DataJson(data, sizes).list(records, shown));
           return ApiResponse.json(200, json);
         });
+  }
+
+  private CompletionStage<ApiResponse> planRestore(ApiRequest request) {
+    LocalData data = data(gate.manager());
+    BackupRestore restore =
+        new BackupRestore(data, ObjectLookup.service(data.view(), request.variable("id")).value());
+    String to = request.query().text("to");
+    long slot = BoundedNumber.of(request.query(), "slot", 1, Integer.MAX_VALUE).orElse(0);
+    return switch (restore.plan(
+        slot == 0 ? null : slot, to.isEmpty() ? null : ObjectLookup.node(data.view(), to).id())) {
+      case BackupRestore.Refused(String why) -> throw new ApiException(409, why);
+      case BackupRestore.Plan plan ->
+          CompletableFuture.completedStage(
+              ApiResponse.json(200, new DataJson(data, Map.of()).restore(plan, restore.runOf(plan))));
+    };
+  }
+
+  private static TaskId run(JsonNode body) {
+    String id = body.path("run").asText();
+    if (!id.matches("[a-z0-9]{1,64}")) {
+      throw new ApiException(400, "run: " + PlainText.quoted(id) + " (expected: the ID of a task)");
+    }
+    return new TaskId(id);
   }
 
   /** A misspelt field would widen the command to all slots, so nothing unknown is taken. */

@@ -16,6 +16,7 @@ final class DryRunRoutes {
           "/skep/v1/services/{id}/data/start-empty",
           "/skep/v1/services/{id}/data/return",
           "/skep/v1/services/{id}/data/accept",
+          "/skep/v1/services/{id}/data/restore",
           "/skep/v1/data/prune",
           "/skep/v1/upgrade/defaults",
           "/skep/v1/stacks/{id}/deploy",

@@ -100,6 +100,9 @@ public final class RunRoutes {
     if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
       throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
     }
+    if (asked.restores() != null && !swarm.view().current().allows(Feature.VOLUME_BACKUPS)) {
+      throw new ApiException(409, Feature.VOLUME_BACKUPS.refusal().message());
+    }
     RunOrders.Run run =
         RunOrders.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
     orders.create(run, request.variable("id"), revision, asked);

@@ -1,5 +1,6 @@
 package io.skep.audit.history;
 
+import io.skep.model.spec.BackupLabels;
 import io.skep.entity.data.DataEvent;
 import io.skep.model.spec.DataPolicy;
 import java.util.stream.Collectors;
@@ -20,6 +21,11 @@ final class DataSummary {
       case DataEvent.SlotReleased(String service, long slot) ->
           new EventSummary(
               by, "service " + service, "", "may start slot " + slot + " without its data");
+      case DataEvent.SlotsReturned it
+          when it.volumes().stream()
+              .allMatch(each -> BackupLabels.isRestored(each.copy(), each.volume())) ->
+          new EventSummary(
+              by, "service " + services, "", "is restored from a backup on " + it.host().hostname());
       case DataEvent.SlotsReturned it ->
           new EventSummary(
               by,

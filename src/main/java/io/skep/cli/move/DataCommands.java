@@ -24,13 +24,14 @@ import picocli.CommandLine.Spec;
 /** {@code skep data}: lists, moves and repairs local volumes. */
 @Command(
     name = "data",
-    description = "List the local volumes of services, move them, and decide about lost data.",
+    description = "List the local volumes of services, move and restore them, and decide about lost data.",
     subcommands = {
       DataCommands.Start.class,
       DataCommands.Listing.class,
       DataCommands.Watch.class,
       DataCommands.Cancel.class,
       VolumeList.class,
+      RestoreCommand.class,
       RepairCommands.StartEmpty.class,
       RepairCommands.Return.class,
       RepairCommands.Accept.class,

@@ -1,5 +1,7 @@
 package io.skep.cli.move;
 
+import java.time.Duration;
+import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "volumes",
     description =
-        "List the local volumes of services, with their nodes, sizes, users, policies and old copies.")
+        "List the local volumes of services, with their nodes, sizes, users, policies, last backups and old copies.")
 final class VolumeList implements Runnable {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -45,7 +47,7 @@ final class VolumeList implements Runnable {
   }
 
   private static void print(PrintWriter out, JsonNode answer) {
-    Table table = new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "OLD COPIES");
+    Table table = new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "BACKUP", "OLD COPIES");
     for (JsonNode volume : answer.path("volumes")) {
       table.add(
           volume.path("name").asText(),
@@ -58,6 +60,7 @@ final class VolumeList implements Runnable {
                   user.path("name").asText()
                       + (user.path("exists").asBoolean() ? "" : " (removed)")),
           volume.path("policy").asText(),
+          backup(volume),
           joined(volume.path("oldCopies"), VolumeList::copy));
     }
     table.print(out);
@@ -68,6 +71,17 @@ final class VolumeList implements Runnable {
         volume.path("next").forEach(next -> out.println("  " + PlainText.line(next.asText())));
       }
     }
+  }
+
+  private static String backup(JsonNode volume) {
+    if (!volume.has("lastBackup")) {
+      return volume.path("needsBackup").asBoolean() ? "none" : "-";
+    }
+    Duration age = Duration.between(Instant.parse(volume.path("lastBackup").asText()), Instant.now());
+    return (age.toHours() >= 48
+            ? age.toDays() + " days"
+            : age.toMinutes() >= 120 ? age.toHours() + " h" : Math.max(0, age.toMinutes()) + " min")
+        + " ago";
   }
 
   private static String joined(JsonNode list, Function<JsonNode, String> text) {

@@ -1,5 +1,8 @@
 package io.skep.diagnosis.doctor;
 
+import io.skep.model.spec.BackupLabels;
+import java.util.stream.Collectors;
+import io.skep.state.VolumeBackups;
 import io.skep.diagnosis.verdict.DataFault;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.state.LocalData;
@@ -39,6 +42,22 @@ final class DataChecks {
               "data",
               DataRisks.startsEmpty(
                   view, (exposed.size() > 1 ? "Each of " : "") + String.join(", ", exposed))));
+    }
+    LocalData data = new LocalData(view);
+    List<String> unsaved =
+        data.all().stream()
+            .filter(new VolumeBackups(data)::lacksBackup)
+            .map(record -> record.name() + " on " + record.host().hostname())
+            .toList();
+    if (!unsaved.isEmpty()) {
+      checks.add(
+          Check.warning(
+              "data",
+              "No job backs up volume %s%s. Add one with the label %s."
+                  .formatted(
+                      unsaved.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
+                      unsaved.size() > MAX_NAMES ? " and " + (unsaved.size() - MAX_NAMES) + " more" : "",
+                      BackupLabels.BACKUP)));
     }
     return checks;
   }

@@ -1,5 +1,6 @@
 package io.skep.diagnosis.verdict;
 
+import io.skep.state.VolumeBackups;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
@@ -114,7 +115,7 @@ public record DataFault(
   }
 
   private static DataFault lost(LocalData data, VolumeRecord record, SlotUse user, String volume) {
-    List<String> next = new ArrayList<>(List.of(startEmpty(user.slotName())));
+    List<String> next = new ArrayList<>(List.of(afterLoss(data, user.service(), user.slotName())));
     goBack(data, user).forEach(next::add);
     String reason =
         "%s lacks its data: %s %s"
@@ -158,8 +159,11 @@ public record DataFault(
                 "skep data return " + user.slotName() + "  # goes back to an older copy" + note);
   }
 
-  /** Returns the command that lets a waiting slot start without its data. */
-  public static String startEmpty(String slot) {
+  /** Returns the command for a slot whose data are lost: a restore if it has a backup. */
+  public static String afterLoss(LocalData data, String service, String slot) {
+    if (new VolumeBackups(data).hasBackup(service)) {
+      return "skep data restore " + slot + "  # only if the data are lost: restores the last backup";
+    }
     return "skep data start-empty "
         + slot
         + "  # only if the data are lost: starts with an empty volume, into which you restore a backup";

@@ -174,7 +174,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
 
   private String giveUpData(Task task) {
     return inquiry.view().allows(Feature.VOLUME_RECORDS)
-        ? DataFault.startEmpty(task.slotName())
+        ? DataFault.afterLoss(new LocalData(inquiry.view()), service().name(), task.slotName())
         : "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
             .formatted(DataPolicy.LABEL, service().name());
   }

@@ -1,5 +1,6 @@
 package io.skep.model.data;
 
+import org.jspecify.annotations.Nullable;
 import io.skep.model.DataHost;
 import io.skep.model.Immutable;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param owner the labels of the service that has used it last, by which rights are judged
  * @param currentSince the index of the event that has last made it a slot's current copy
  * @param version the index of the last event that has changed this record
+ * @param lastBackup null if no job has backed up these data
  */
 public record VolumeRecord(
     String name,
@@ -25,7 +27,8 @@ public record VolumeRecord(
     List<SlotUse> users,
     Map<String, String> owner,
     long currentSince,
-    long version) {
+    long version,
+    @Nullable LastBackup lastBackup) {
 
   /**
    * What the node has last found.
@@ -101,7 +104,7 @@ public record VolumeRecord(
   /** Returns the record of a volume of which nothing is known yet. */
   public static VolumeRecord of(String name, DataHost host) {
     return new VolumeRecord(
-        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0);
+        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null);
   }
 
   public CopyState state() {
@@ -119,7 +122,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord with(Content next) {
-    return new VolumeRecord(name, host, original, next, users, owner, currentSince, version);
+    return new VolumeRecord(name, host, original, next, users, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record with this user in place of the same one, or as a new one. */
@@ -133,7 +136,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withUsers(List<SlotUse> next) {
-    return new VolumeRecord(name, host, original, content, next, owner, currentSince, version);
+    return new VolumeRecord(name, host, original, content, next, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record with each user changed by a function. */
@@ -142,24 +145,29 @@ public record VolumeRecord(
   }
 
   public VolumeRecord ownedBy(Map<String, String> labels) {
-    return new VolumeRecord(name, host, original, content, users, labels, currentSince, version);
+    return new VolumeRecord(name, host, original, content, users, labels, currentSince, version, lastBackup);
   }
 
   public VolumeRecord on(DataHost next) {
-    return new VolumeRecord(name, next, original, content, users, owner, currentSince, version);
+    return new VolumeRecord(name, next, original, content, users, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record of the volume that has got this one's files under another name. */
   public VolumeRecord setAsideAs(String next) {
     return new VolumeRecord(
-        next, host, name, Content.of(CopyState.FILLED), users, owner, currentSince, version);
+        next, host, name, Content.of(CopyState.FILLED), users, owner, currentSince, version, lastBackup);
   }
 
   public VolumeRecord madeCurrentAt(long index) {
-    return new VolumeRecord(name, host, original, content, users, owner, index, version);
+    return new VolumeRecord(name, host, original, content, users, owner, index, version, lastBackup);
   }
 
   public VolumeRecord at(long index) {
-    return new VolumeRecord(name, host, original, content, users, owner, currentSince, index);
+    return new VolumeRecord(name, host, original, content, users, owner, currentSince, index, lastBackup);
+  }
+
+  public VolumeRecord backedUpBy(@Nullable LastBackup backup) {
+    return new VolumeRecord(
+        name, host, original, content, users, owner, currentSince, version, backup);
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.orchestrator.data;
 
+import io.skep.state.VolumeBackups;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
@@ -62,7 +63,8 @@ public record DataRepairs(LocalData data, Service service) {
         .filter(user -> user.service().equals(service) && (slot == null || user.slot() == slot));
   }
 
-  private List<VolumeRecord> current(@Nullable Long slot) {
+  /** Returns the current copies of a slot; with null, those of all slots. */
+  List<VolumeRecord> current(@Nullable Long slot) {
     return data.of(service.name()).stream()
         .filter(
             record -> users(record, service.name(), slot).anyMatch(data.needing(record)::contains))
@@ -116,6 +118,10 @@ public record DataRepairs(LocalData data, Service service) {
                 effects.add(
                     "It could instead return to the older copy %s on %s."
                         .formatted(copy.name(), copy.host().hostname())));
+    if (new VolumeBackups(data).hasBackup(service.name())) {
+      effects.add(
+          "Its data have a backup, which skep data restore %s brings back.".formatted(name(slot)));
+    }
     List<Task> tasks = tasks();
     for (Task task : tasks) {
       SlotData.Home home = data.awaitedHome(task).orElse(null);
@@ -213,7 +219,8 @@ public record DataRepairs(LocalData data, Service service) {
         copies.stream().filter(it -> data.node(it.host()).equals(nodes.getFirst())).toList());
   }
 
-  private Plan goBack(long slot, NodeId node, List<VolumeRecord> copies) {
+  /** Plans to return a slot to these copies on a node. */
+  Plan goBack(long slot, NodeId node, List<VolumeRecord> copies) {
     if (data.view().node(node).isEmpty()) {
       return Plan.refused(
           copies.getFirst().host().hostname()

@@ -1,5 +1,7 @@
 package io.skep.orchestrator.oneoff;
 
+import io.skep.model.spec.BackupLabels;
+import io.skep.orchestrator.data.BackupRestore;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
@@ -63,24 +65,44 @@ public final class OneOffs {
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
     labels.put(OneOff.LABEL, OneOffSpec.mode(run));
     labels.put(LastOutputLabel.LABEL, "off");
-    return switch (new OneOffPlace(view, owner, service.spec(), template)
-        .choose(run.slot(), node)) {
-      case OneOffPlace.Nowhere nowhere -> refuse(service, nowhere.why());
-      case OneOffPlace.At at ->
-          Decision.accept(
-              new TaskCreated(
-                  OneOff.id(owner, id),
-                  OneOff.name(service.name()),
-                  labels,
-                  at.slot(),
-                  null,
-                  service.revision(),
-                  OneOffSpec.of(service.spec(), run, at.node()),
-                  null,
-                  TaskState.READY,
-                  null,
-                  null));
+    labels.remove(BackupLabels.RESTORES);
+    String restores = run.restores();
+    if (restores == null) {
+      return switch (new OneOffPlace(view, owner, service.spec(), template)
+          .choose(run.slot(), node)) {
+        case OneOffPlace.Nowhere nowhere -> refuse(service, nowhere.why());
+        case OneOffPlace.At at ->
+            created(owner, id, service, labels, at.slot(), OneOffSpec.of(service.spec(), run, at.node()));
+      };
+    }
+    return switch (BackupRestore.of(view, restores, node)) {
+      case BackupRestore.Refused(String why) -> refuse(service, why);
+      case BackupRestore.Plan plan when !plan.job().name().equals(service.name()) ->
+          refuse(service, "the backup job of " + plan.slot() + " is " + plan.job().name());
+      case BackupRestore.Plan plan -> {
+        labels.put(BackupLabels.RESTORES, plan.slot());
+        TaskSpec usual = OneOffSpec.of(service.spec(), run, plan.node());
+        yield created(
+            owner, id, service, labels, plan.jobSlot(), BackupLabels.restoring(usual, plan.volumes()));
+      }
     };
+  }
+
+  private static Decision<TaskCreated> created(
+      ServiceId owner, TaskId id, Service service, Map<String, String> labels, long slot, TaskSpec spec) {
+    return Decision.accept(
+        new TaskCreated(
+            OneOff.id(owner, id),
+            OneOff.name(service.name()),
+            labels,
+            slot,
+            null,
+            service.revision(),
+            spec,
+            null,
+            TaskState.READY,
+            null,
+            null));
   }
 
   private static boolean takesRoom(SwarmView view, TaskId id) {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param node a node's host name or id
  * @param withEntrypoint whether the command is passed to the entrypoint instead of replacing it
  * @param noInit whether the command is process 1, which ignores the signals that it does not handle
+ * @param restores the slot, such as {@code db.1}, for which the command of a backup job fills new
+ *     volumes; null for any other command
  */
 @DockerJson
 public record RunRequest(
@@ -31,7 +33,8 @@ public record RunRequest(
     boolean attachStdin,
     boolean detach,
     boolean withEntrypoint,
-    boolean noInit) {
+    boolean noInit,
+    @Nullable String restores) {
   /** The most rows or columns that a terminal can have. */
   public static final int LARGEST_CONSOLE = 65_535;
 
@@ -56,7 +59,7 @@ public record RunRequest(
     if (cmd.isEmpty() || cmd.getFirst().isEmpty()) {
       return fault("Cmd", "empty", "a command and its arguments");
     }
-    String all = String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node;
+    String all = String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node + restores;
     if (all.length() > LONGEST) {
       return fault("command and variables", all.length() + " characters", "<= " + LONGEST);
     }
@@ -105,6 +108,7 @@ public record RunRequest(
                 workingDir.isEmpty() ? "" : "in " + workingDir,
                 slot == null ? "" : "slot " + slot,
                 node.isEmpty() ? "" : "node " + node,
+                restores == null ? "" : "restores " + restores,
                 withEntrypoint ? "with the entrypoint" : "",
                 tty ? "terminal" : attachStdin ? "stdin" : "",
                 detach ? "detached" : ""))

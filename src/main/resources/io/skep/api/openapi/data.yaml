@@ -108,6 +108,53 @@ paths:
         "409":
           description: it cannot be done now
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  /skep/v1/services/{id}/data/restore:
+    get:
+      operationId: planDataRestore
+      tags: [Services and tasks]
+      summary: Plans the restore of a slot's volumes from their backup
+      description: >-
+        To restore, run `command` in a detached one-off task of `job`, with `Node` set to `node` and
+        `Restores` to `slot`. When that task has completed, POST its ID here.
+      parameters:
+        - { name: id, in: path, schema: { type: string }, description: name or ID, required: true }
+        - { name: slot, in: query, schema: { type: integer }, description: needed if several slots have data }
+        - { name: to, in: query, schema: { type: string }, description: the node on which to restore }
+      responses:
+        "200":
+          description: the plan
+          content: { application/json: { schema: { $ref: "#/components/schemas/DataRestorePlan" } } }
+        "404":
+          description: there is no such service or node
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "409":
+          description: it cannot be done now
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+    post:
+      operationId: finishDataRestore
+      tags: [Services and tasks]
+      summary: Starts a slot with the volumes that a one-off task has restored
+      parameters:
+        - { name: id, in: path, schema: { type: string }, description: name or ID, required: true }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only say what it would do }
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [run]
+              properties:
+                run: { type: string, description: the ID of the task that has filled the volumes }
+      responses:
+        "200":
+          description: what was done, or would be
+          content: { application/json: { schema: { $ref: "#/components/schemas/DataRepair" } } }
+        "404":
+          description: there is no such service
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "409":
+          description: it cannot be done now
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   /skep/v1/services/{id}/data/accept:
     post:
       operationId: acceptLoss
@@ -134,6 +181,24 @@ components:
       properties:
         dryRun: { type: boolean }
         effects: { type: array, items: { type: string }, description: "in sentences, with what is lost" }
+    DataRestorePlan:
+      type: object
+      required: [slot, job, node, command, setsDataAside, effects]
+      properties:
+        slot: { type: string, description: such as `db.1` }
+        job: { type: string, description: the name of the backup job }
+        node: { type: string, description: the ID of the node on which to restore }
+        command: { type: array, items: { type: string }, description: the job's restore command }
+        setsDataAside: { type: boolean, description: "the slot has intact data, and would stop using them" }
+        effects: { type: array, items: { type: string }, description: "in sentences, with what is lost" }
+        run:
+          type: object
+          description: the task of an earlier restore that is not finished
+          required: [id, node, command]
+          properties:
+            id: { type: string }
+            node: { type: string }
+            command: { type: array, items: { type: string } }
     LocalVolumeState:
       type: string
       enum: [filled, empty, unknown, missing, removed, emptied, moved]
@@ -154,6 +219,8 @@ components:
         bytes: { type: integer, description: absent unless its node has measured it }
         id: { type: string, description: empty until its node has reported one }
         policy: { type: string, description: the `io.skep.data.move` that applies to its users }
+        lastBackup: { type: string, format: date-time, description: when its last completed backup began }
+        needsBackup: { type: boolean, description: "a service needs its files, and no job backs it up" }
         users:
           type: array
           description: the slots whose current copy it is; none if it is only an old copy

@@ -76,6 +76,7 @@ components:
         Detach: { type: boolean, description: ends the response when the command has started }
         WithEntrypoint: { type: boolean, description: passes Cmd to the entrypoint }
         NoInit: { type: boolean, description: runs the command as process 1 }
+        Restores: { type: string, description: "a slot such as `db.1`, for which a backup job fills new volumes" }
     RunLine:
       type: object
       required: [type]

@@ -1,5 +1,6 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
@@ -66,6 +67,8 @@ public final class OwnLabels {
                   CPU,
                   MEMORY,
                   AnonymousVolumes.LABEL,
+                  BackupLabels.BACKUP,
+                  BackupLabels.RESTORE,
                   ComposeService.CONTAINER_NAME_LABEL,
                   ComposeService.RULES_LABEL,
                   DataHosts.LABEL,
@@ -107,6 +110,7 @@ public final class OwnLabels {
         .stream()
         .filter(key -> !ofService.containsKey(key))
         .forEach(key -> unknown(key).or(() -> misplaced(key)).ifPresent(warnings::add));
+    BackupLabels.warning(spec).ifPresent(warnings::add);
     return warnings;
   }
 

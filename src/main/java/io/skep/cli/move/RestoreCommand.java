@@ -1,0 +1,252 @@
+package io.skep.cli.move;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import java.util.ArrayList;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.io.BufferedReader;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import io.skep.cli.client.CommandFailed;
+import picocli.CommandLine.Model.CommandSpec;
+import io.skep.cli.consent.Consent;
+import java.time.Duration;
+import io.skep.model.Feature;
+import java.util.HashSet;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.regex.Matcher;
+import picocli.CommandLine.Mixin;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import picocli.CommandLine.Parameters;
+import java.util.regex.Pattern;
+import io.skep.model.json.PlainJson;
+import io.skep.model.display.PlainText;
+import io.skep.cli.client.Polling;
+import java.io.PrintWriter;
+import java.util.Set;
+import picocli.CommandLine.Spec;
+import io.skep.model.spec.StoppedLabel;
+import io.skep.model.UrlText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.skep.cli.consent.Consent.InScript;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+
+/** {@code skep data restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Restore the volumes of a slot from their backup, and start the slot with them.",
+      "The backup job's restore command fills new volumes first. If you interrupt this command, that goes on; run it again within an hour to finish."
+    })
+final class RestoreCommand implements Callable<Integer> {
+  private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+  private static final int MAX_START_ATTEMPTS = 4;
+  private static final int CONFLICT = 409;
+  private static final int OUTPUT_LINES = 20;
+  private static final int FRAME_HEADER_BYTES = 8;
+
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SLOT",
+      description = "such as db.1, or a service with one slot")
+  String slot = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "ARGUMENT",
+      description = "added to the job's restore command, such as the ID of a snapshot")
+  List<String> arguments = new ArrayList<>();
+
+  @Option(
+      names = "--to",
+      paramLabel = "NODE",
+      description = "the node (default: the slot's own if it can, else the one with fewest tasks)")
+  String to = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Matcher numbered = SLOT.matcher(slot);
+    String service = numbered.matches() ? numbered.group(1) : slot;
+    String path = "/skep/v1/services/" + UrlText.encode(service) + "/data/restore";
+    String query = "?slot=" + (numbered.matches() ? numbered.group(2) : "") + "&to=";
+    PrintWriter text = consent.text();
+    try (ApiClient api = options.connect()) {
+      api.require(Feature.VOLUME_BACKUPS);
+      JsonNode plan = api.get(path + query + UrlText.encode(to));
+      ArrayNode command = plan.path("command").deepCopy();
+      arguments.forEach(command::add);
+      String run = plan.at("/run/id").asText();
+      boolean resumes =
+          plan.at("/run/command").equals(command)
+              && (to.isEmpty() || plan.at("/run/node").equals(plan.path("node")));
+      if (resumes) {
+        plan = api.get(path + query + plan.at("/run/node").asText());
+        text.println("An earlier restore is not finished, and this one goes on with it.");
+      }
+      plan.path("effects").forEach(effect -> text.println(effect.asText()));
+      if (!consent.isGiven("Restore?", InScript.ASKS_OR_FAILS)) {
+        options.print(spec, plan, _ -> {});
+        return 0;
+      }
+      Target target = new Target(service, path, path + query, plan);
+      try {
+        if (resumes) {
+          return finish(api, target, run);
+        }
+      } catch (CommandFailed failure) {
+        if (failure.status() != CONFLICT) {
+          throw failure;
+        }
+        text.println("It cannot be finished, and begins again: " + failure.getMessage());
+      }
+      return finish(api, target, start(api, plan, command));
+    }
+  }
+
+  /** A restore with the paths of its last step and of its plan, and the plan that was confirmed. */
+  private record Target(String service, String path, String planPath, JsonNode plan) {}
+
+  /** Waits for the task that fills the volumes, and has the slot turn to them. */
+  private int finish(ApiClient api, Target target, String run) throws InterruptedException {
+    String name = target.plan().path("slot").asText();
+    consent.text().println("Restoring the volumes of " + name);
+    consent.text().flush();
+    awaitFilled(api, run, name);
+    if (!target.plan().path("setsDataAside").asBoolean()
+        && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
+      throw new CommandFailed(
+          name
+              + " has its own data again, which are newer, and keeps them; to use the backup"
+              + " all the same, run this command again");
+    }
+    Set<String> earlier = ids(tasks(api, target.service(), name));
+    JsonNode done = api.post(target.path(), PlainJson.MAPPER.createObjectNode().put("run", run));
+    String outcome =
+        awaitStart(api, target.service(), name, earlier, target.plan().path("node").asText());
+    options.print(spec, done, out -> out.println(outcome));
+    return 0;
+  }
+
+  /** Starts the job's restore command as a detached one-off task, and returns its ID. */
+  private static String start(ApiClient api, JsonNode plan, JsonNode command) {
+    ObjectNode body =
+        PlainJson.MAPPER
+            .createObjectNode()
+            .put("Detach", true)
+            .put("Node", plan.path("node").asText())
+            .put("Restores", plan.path("slot").asText())
+            .set("Cmd", command);
+    String path = "/skep/v1/services/" + UrlText.encode(plan.path("job").asText()) + "/run";
+    String id = "";
+    try (Response response = api.send(Method.POST, path, body.toString())) {
+      BufferedReader lines = new BufferedReader(new InputStreamReader(response.getBody(), UTF_8));
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        JsonNode event = PlainJson.MAPPER.readTree(line);
+        if (event.hasNonNull("error")) {
+          throw new CommandFailed("nothing was changed: " + event.path("error").asText());
+        }
+        id = event.path("id").asText(id);
+      }
+    } catch (IOException e) {
+      throw new CommandFailed("lost the connection to the daemon; run this command again");
+    }
+    return id;
+  }
+
+  private void awaitFilled(ApiClient api, String run, String name) throws InterruptedException {
+    while (true) {
+      JsonNode task = Polling.get(api, "/tasks/" + run);
+      String state = task.at("/Status/State").asText();
+      if (state.equals("complete")) {
+        printOutput(api, task);
+        return;
+      }
+      if (state.matches("failed|rejected|shutdown|orphaned|remove")
+          || task.path("DesiredState").asText().matches("shutdown|remove")) {
+        printOutput(api, task);
+        throw new CommandFailed(
+            "the restore has failed (%s), and %s is as it was"
+                .formatted(task.at("/Status/Err").asText(state), name));
+      }
+      Polling.pause();
+    }
+  }
+
+  /** The output only adds to the outcome, so a node that does not give it is no failure. */
+  private void printOutput(ApiClient api, JsonNode task) {
+    String path =
+        "/containers/%s/logs?stdout=1&stderr=1&tail=%d"
+            .formatted(task.at("/Status/ContainerStatus/ContainerID").asText(), OUTPUT_LINES);
+    try (Response response = api.open(path);
+        InputStream frames = response.getBody()) {
+      for (byte[] header = frames.readNBytes(FRAME_HEADER_BYTES);
+          header.length == FRAME_HEADER_BYTES;
+          header = frames.readNBytes(FRAME_HEADER_BYTES)) {
+        int length = Math.clamp(ByteBuffer.wrap(header).getInt(Integer.BYTES), 0, 1 << 20);
+        new String(frames.readNBytes(length), UTF_8)
+            .lines()
+            .forEach(line -> consent.text().println("  | " + PlainText.line(line)));
+      }
+    } catch (IOException | CommandFailed _) {
+      consent.text().println("  (the output of the restore is not available)");
+    }
+  }
+
+  /** Returns the tasks of a slot that are meant to run. */
+  private static List<JsonNode> tasks(ApiClient api, String service, String name)
+      throws InterruptedException {
+    ObjectNode filters = PlainJson.MAPPER.createObjectNode();
+    filters.putArray("service").add(service);
+    return Polling.get(api, "/tasks?filters=" + UrlText.encode(filters.toString()))
+        .valueStream()
+        .filter(task -> name.endsWith("." + task.path("Slot").asLong()))
+        .filter(task -> task.path("DesiredState").asText().matches("ready|running"))
+        .toList();
+  }
+
+  private static Set<String> ids(List<JsonNode> tasks) {
+    return tasks.stream()
+        .filter(task -> task.at("/Status/State").asText().equals("running"))
+        .map(task -> task.path("ID").asText())
+        .collect(Collectors.toSet());
+  }
+
+  /** Waits until a new task of the slot runs on the node, and returns the sentence that says so. */
+  private static String awaitStart(
+      ApiClient api, String service, String name, Set<String> earlier, String node)
+      throws InterruptedException {
+    JsonNode spec = Polling.get(api, "/services/" + UrlText.encode(service)).path("Spec");
+    if (spec.path("Labels").path(StoppedLabel.LABEL).asBoolean()
+        || spec.at("/Mode/Replicated/Replicas").asLong() == 0) {
+      return name + " is restored, and uses these data when you start it";
+    }
+    Instant deadline = Instant.now().plus(START_TIMEOUT);
+    Set<String> attempts = new HashSet<>();
+    while (Instant.now().isBefore(deadline) && attempts.size() <= MAX_START_ATTEMPTS) {
+      List<JsonNode> there =
+          tasks(api, service, name).stream()
+              .filter(task -> task.path("NodeID").asText().equals(node))
+              .toList();
+      there.forEach(task -> attempts.add(task.path("ID").asText()));
+      if (!earlier.containsAll(ids(there))) {
+        return name + " runs with the restored data";
+      }
+      Polling.pause();
+    }
+    throw new CommandFailed(name + " is restored, but does not run; see skep why " + service);
+  }
+}

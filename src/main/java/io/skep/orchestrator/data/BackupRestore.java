@@ -1,0 +1,279 @@
+package io.skep.orchestrator.data;
+
+import java.util.ArrayList;
+import io.skep.model.spec.BackupLabels;
+import java.time.temporal.ChronoUnit;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import io.skep.orchestrator.Eligibility;
+import io.skep.model.data.LastBackup;
+import java.util.List;
+import io.skep.state.LocalData;
+import java.util.regex.Matcher;
+import io.skep.scheduler.MoveTargets;
+import io.skep.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.skep.model.OneOff;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import io.skep.model.display.PlainText;
+import io.skep.model.data.SlotUse;
+import java.util.stream.Stream;
+import io.skep.state.SwarmView;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.state.Versioned;
+import io.skep.state.VolumeBackups;
+import io.skep.model.data.VolumeRecord;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+
+/**
+ * Plans to give a slot its volumes back from a backup. A one-off task of the backup job fills new
+ * volumes under other names, and the slot turns to them only after that task has completed. So the
+ * slot never starts on an empty or half-filled volume, whenever the restore is interrupted.
+ */
+public record BackupRestore(LocalData data, Service service) {
+  /** How a slot would be restored, or why it cannot be. */
+  public sealed interface Outcome {}
+
+  /** The restore cannot be done now. */
+  public record Refused(String why) implements Outcome {}
+
+  /**
+   * A restore that can be done.
+   *
+   * @param slot the name of the slot, such as {@code db.1}
+   * @param jobSlot the slot of the job that has backed up this one
+   * @param setsDataAside whether the slot can reach its present data, and so loses newer writes
+   */
+  public record Plan(
+      String slot,
+      List<String> volumes,
+      Service job,
+      long jobSlot,
+      NodeId node,
+      boolean setsDataAside,
+      List<String> effects)
+      implements Outcome {}
+
+  /** Plans the restore of a slot with a name such as {@code db.1} on a node. */
+  public static Outcome of(SwarmView view, String slotName, @Nullable NodeId node) {
+    LocalData data = new LocalData(view);
+    Matcher parts = Pattern.compile("(.+)\\.(\\d{1,9})").matcher(slotName);
+    return (parts.matches() ? data.service(parts.group(1)) : Optional.<Service>empty())
+        .map(it -> new BackupRestore(data, it).plan(Long.valueOf(parts.group(2)), node))
+        .orElse(new Refused(PlainText.quoted(slotName) + " is no slot of a service"));
+  }
+
+  /**
+   * Plans the restore.
+   *
+   * @param asked null if the service has one slot with data
+   * @param to null for the slot's own node if that can take it, else the one with the fewest tasks
+   */
+  public Outcome plan(@Nullable Long asked, @Nullable NodeId to) {
+    List<Long> slots = slots(asked);
+    if (slots.size() != 1) {
+      return new Refused(
+          slots.isEmpty()
+              ? "%s has no local volume of a numbered slot; see skep data volumes"
+                  .formatted(asked == null ? service.name() : name(asked))
+              : "%s has several slots with data; name one, such as %s"
+                  .formatted(service.name(), name(slots.getFirst())));
+    }
+    long slot = slots.getFirst();
+    List<VolumeRecord> current = repairs().current(slot);
+    List<String> volumes = current.stream().map(VolumeRecord::name).distinct().toList();
+    Optional<LastBackup> last =
+        current.stream()
+            .flatMap(record -> Stream.ofNullable(record.lastBackup()))
+            .min(Comparator.comparing(LastBackup::startedAt));
+    Service job =
+        new VolumeBackups(data)
+            .jobsFor(volumes).stream()
+                .filter(each -> !BackupLabels.restoreCommand(each.spec()).isEmpty())
+                .min(
+                    Comparator.comparing(
+                        each -> last.filter(it -> it.job().equals(each.name())).isEmpty()))
+                .orElse(null);
+    if (job == null) {
+      return new Refused(
+          "%s has no backup job (expected: one with the labels %s and %s that mounts %s read-only)"
+              .formatted(
+                  name(slot),
+                  BackupLabels.BACKUP,
+                  BackupLabels.RESTORE,
+                  String.join(" and ", volumes)));
+    }
+    List<String> obstacles = new ArrayList<>();
+    for (NodeId node : to == null ? candidates(current) : List.of(to)) {
+      String obstacle = obstacle(slot, node, job);
+      if (obstacle.isEmpty()) {
+        boolean setsDataAside = current.stream().anyMatch(this::isInReach);
+        return new Plan(
+            name(slot),
+            volumes,
+            job,
+            last.map(LastBackup::slot).orElse(job.spec().isGlobal() ? 0 : slot - 1),
+            node,
+            setsDataAside,
+            effects(slot, current, job, last, node));
+      }
+      obstacles.add(data.host(node).hostname() + ": " + obstacle);
+    }
+    return new Refused(
+        "%s cannot be restored on %s"
+            .formatted(name(slot), obstacles.stream().limit(3).collect(Collectors.joining("; "))));
+  }
+
+  private DataRepairs repairs() {
+    return new DataRepairs(data, service);
+  }
+
+  private String name(long slot) {
+    return service.name() + "." + slot;
+  }
+
+  private List<Long> slots(@Nullable Long asked) {
+    return repairs().current(asked).stream()
+        .flatMap(record -> data.needing(record).stream())
+        .filter(user -> user.service().equals(service.name()) && user.slot() > 0)
+        .map(SlotUse::slot)
+        .filter(slot -> asked == null || slot.equals(asked))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<NodeId> candidates(List<VolumeRecord> current) {
+    return Stream.concat(
+            current.stream().map(record -> data.node(record.host())),
+            new MoveTargets(data.view()).byLoad().stream())
+        .filter(node -> data.view().node(node).isPresent())
+        .distinct()
+        .toList();
+  }
+
+  private boolean isInReach(VolumeRecord record) {
+    return record.state().needsProtection()
+        && !record.state().isLost()
+        && data.view().node(data.node(record.host())).filter(it -> !it.value().isDown()).isPresent();
+  }
+
+  /** Returns why a node cannot run the job's command and then the slot; empty if it can. */
+  private String obstacle(long slot, NodeId node, Service job) {
+    TaskSpec task = Objects.requireNonNull(job.spec().taskTemplate());
+    if (!Eligibility.meets(node, data.view().node(node).orElseThrow().value(), task.placement())) {
+      return "it does not meet the constraints of " + job.name();
+    }
+    return turn(slot, node, "planned").refusal().replaceFirst("^.* cannot return to [^:]*: ", "");
+  }
+
+  private List<String> effects(
+      long slot, List<VolumeRecord> current, Service job, Optional<LastBackup> last, NodeId node) {
+    List<String> effects = new ArrayList<>();
+    effects.add(
+        "%s restores %s on %s, and %s then starts there."
+            .formatted(
+                job.name(),
+                current.stream()
+                    .map(it -> "volume " + it.name())
+                    .distinct()
+                    .collect(Collectors.joining(" and ")),
+                data.host(node).hostname(),
+                name(slot)));
+    effects.add(
+        last.map(
+                it ->
+                    "The last backup began at %s. What was written after that is not in it."
+                        .formatted(it.startedAt().truncatedTo(ChronoUnit.SECONDS)))
+            .orElse("This swarm has no record of a backup of these data."));
+    current.stream()
+        .filter(record -> record.state().needsProtection() && !record.state().isLost())
+        .forEach(
+            record ->
+                effects.add(
+                    "%s Volume %s on %s stays there as an old copy."
+                        .formatted(
+                            isInReach(record)
+                                ? "The present data are intact, and the slot stops using them."
+                                : "If its host comes back, the slot does not return to it.",
+                            record.name(),
+                            record.host().hostname())));
+    return effects;
+  }
+
+  /** Plans the slot's turn to the volumes that a task has filled on a node. */
+  private DataRepairs.Plan turn(long slot, NodeId node, String task) {
+    return repairs()
+        .goBack(
+            slot,
+            node,
+            repairs().current(slot).stream()
+                .map(it -> it.on(data.host(node)).setAsideAs(BackupLabels.restoredName(it.name(), task)))
+                .toList());
+  }
+
+  /**
+   * Returns the newest task that fills the volumes of a planned restore, or has filled them. One
+   * from before the slot's last change of copies does not count, as its volumes may be in use.
+   */
+  public Optional<TaskId> runOf(Plan plan) {
+    SwarmView view = data.view();
+    long since =
+        data.of(service.name()).stream()
+            .filter(
+                record ->
+                    data.needing(record).stream()
+                        .anyMatch(user -> user.slotName().equals(plan.slot())))
+            .mapToLong(VolumeRecord::currentSince)
+            .max()
+            .orElse(0);
+    return view.tasksByService().keySet().stream()
+        .filter(OneOff::is)
+        .flatMap(id -> view.tasksOf(id).stream())
+        .filter(
+            id -> {
+              Versioned<Task> entry = view.task(id).orElseThrow();
+              Task task = entry.value();
+              return entry.createdIndex() > since
+                  && plan.slot().equals(task.serviceLabels().get(BackupLabels.RESTORES))
+                  && OneOff.ownerName(task.serviceName()).equals(plan.job().name())
+                  && Optional.ofNullable(task.nodeId())
+                      .flatMap(view::node)
+                      .filter(node -> !node.value().isDown())
+                      .isPresent()
+                  && (task.isRunnable() || task.state() == TaskState.COMPLETE);
+            })
+        .max(Comparator.comparingLong(id -> view.task(id).orElseThrow().createdIndex()));
+  }
+
+  /** Plans the last step, in which a slot turns to the volumes that a task has filled. */
+  public DataRepairs.Plan finish(TaskId run) {
+    Task task = data.view().task(run).map(Versioned::value).orElse(null);
+    NodeId node = task == null ? null : task.nodeId();
+    String slot = task == null ? "" : task.serviceLabels().getOrDefault(BackupLabels.RESTORES, "");
+    if (task == null
+        || node == null
+        || data.view().node(node).isEmpty()
+        || !slot.startsWith(service.name() + ".")
+        || task.state() != TaskState.COMPLETE) {
+      return DataRepairs.Plan.refused(
+          "run: %s (expected: a task that has completed a restore for %s)"
+              .formatted(PlainText.quoted(run.value()), service.name()));
+    }
+    long number = Long.parseLong(slot.substring(slot.lastIndexOf('.') + 1));
+    return switch (plan(number, node)) {
+      case Refused(String why) -> DataRepairs.Plan.refused(why);
+      case Plan plan when runOf(plan).filter(run::equals).isEmpty() ->
+          DataRepairs.Plan.refused(
+              "run: %s (expected: the latest restore of %s, and one that is not finished)"
+                  .formatted(run, slot));
+      case Plan plan ->
+          new DataRepairs.Plan(turn(number, node, run.value()).events(), plan.effects(), "");
+    };
+  }
+}
