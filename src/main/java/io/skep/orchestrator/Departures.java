@@ -90,9 +90,11 @@ final class Departures {
     SlotTask next = later.stream().filter(SlotTask::isWanted).findFirst().orElse(null);
     Optional<String> trouble = trouble(next, later);
     Standing standing;
+    boolean stays = false;
     if (task.task().isRunnable()) {
       DrainWait why =
           plan.waitOf(task.id()).orElse(OneOff.is(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
+      stays = !plan.hasTold(task) && (why.lastsToDeadline() || (next != null && next.isUnplaceable()));
       standing =
           plan.hasTold(task)
               ? new Standing(Phase.STOPPING, "")
@@ -114,7 +116,8 @@ final class Departures {
         standing.phase(),
         standing.reason(),
         next == null ? null : next.task().nodeId(),
-        overdue);
+        overdue,
+        stays);
   }
 
   private Standing afterStop(SlotTask task, @Nullable SlotTask next, Optional<String> trouble) {
@@ -160,7 +163,7 @@ final class Departures {
 
   private boolean staysWithData(SlotTask task) {
     return service != null
-        && view.dataPolicy(service.spec()) instanceof DataPolicy.Never
+        && view.dataPolicy(service.spec(), node) instanceof DataPolicy.Never
         && !view.shared().homes().of(task.task()).homes().isEmpty();
   }
 

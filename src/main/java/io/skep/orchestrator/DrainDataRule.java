@@ -50,7 +50,7 @@ public final class DrainDataRule {
 
   /** Whether a task with this spec would start elsewhere, without the data that the node has. */
   public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
-    DataPolicy policy = view.dataPolicy(spec);
+    DataPolicy policy = view.dataPolicy(spec, node);
     List<String> volumes =
         Optional.ofNullable(spec.taskTemplate()).map(LocalVolumes::withHomes).orElse(List.of());
     return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)
@@ -60,7 +60,8 @@ public final class DrainDataRule {
         && fitsElsewhere(view, spec, node);
   }
 
-  private static boolean fitsElsewhere(SwarmView view, ServiceSpec spec, NodeId node) {
+  /** Whether any other node meets the constraints of a spec. */
+  static boolean fitsElsewhere(SwarmView view, ServiceSpec spec, NodeId node) {
     Placement placement =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
     return view.nodes().entrySet().stream()

@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.model.spec.DataHosts;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -74,6 +75,16 @@ final class DrainPace {
             .isEmpty();
   }
 
+  /** Whether the task cannot leave a node that is under maintenance, and so runs to the deadline. */
+  boolean staysForMaintenance(SlotTask task) {
+    NodeId node = task.task().nodeId();
+    return node != null
+        && service.view().isUnderMaintenance(node)
+        && (hasData(task)
+            || service.service().spec().label(DataHosts.LABEL).isPresent()
+            || !DrainDataRule.fitsElsewhere(service.view(), service.service().spec(), node));
+  }
+
   /** Whether the task runs, and will still do so after this plan. */
   boolean runs(SlotTask task) {
     return task.task().isRunning()
@@ -131,8 +142,8 @@ final class DrainPace {
     SwarmView view = service.view();
     LocalData data = new LocalData(view);
     return data.awaitedHome(task.task())
-        .filter(_ -> view.dataPolicy(service.service().spec()) instanceof DataPolicy.Never)
         .map(data::node)
+        .filter(id -> view.dataPolicy(service.service().spec(), id) instanceof DataPolicy.Never)
         .filter(id -> view.node(id).filter(node -> node.value().isDrained()).isPresent());
   }
 

@@ -38,9 +38,10 @@ public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
    * @param reason empty if the phase says all
    * @param to the node of its replacement, if there is one
    * @param overdue whether it was still there at the deadline
+   * @param stays whether it runs, and cannot be replaced on another node before the deadline
    */
   public record Departure(
-      TaskId id, Task task, Phase phase, String reason, @Nullable NodeId to, boolean overdue) {}
+      TaskId id, Task task, Phase phase, String reason, @Nullable NodeId to, boolean overdue, boolean stays) {}
 
   /** Returns the progress; empty if the node is not drained. */
   public static Optional<DrainProgress> of(SwarmView view, NodeId node, Instant now) {

@@ -11,12 +11,18 @@ enum DrainWait {
   JOB("it belongs to a job, and may finish"),
   ONE_OFF("it is a command of skep run, and may finish"),
   NO_RESTART("it may finish, as its restart policy allows no replacement"),
+  MAINTENANCE("it stays with its node, which is under maintenance"),
   GLOBAL("global services leave last");
 
   private final String words;
 
   DrainWait(String words) {
     this.words = words;
+  }
+
+  /** Whether the task stays until the deadline, or until those that do have stopped. */
+  boolean lastsToDeadline() {
+    return this == MAINTENANCE || this == GLOBAL || this == NO_RESTART;
   }
 
   String words() {

@@ -136,6 +136,9 @@ final class ReplicatedDrain {
     if (Moves.destination(service.view(), task.task()).isPresent()) {
       return Optional.of(DrainWait.DATA);
     }
+    if (pace.staysForMaintenance(task)) {
+      return Optional.of(DrainWait.MAINTENANCE);
+    }
     if (!restarts.mayRestart(slot, task)) {
       return Optional.of(DrainWait.NO_RESTART);
     }

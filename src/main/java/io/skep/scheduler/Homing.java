@@ -116,7 +116,7 @@ record Homing(
                                             task,
                                             service.value(),
                                             home,
-                                            view.dataPolicy(service.value().spec())))));
+                                            view.dataPolicy(service.value().spec(), new LocalData(view).node(home))))));
   }
 
   /**

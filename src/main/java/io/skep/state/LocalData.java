@@ -251,7 +251,13 @@ public record LocalData(SwarmView view) {
 
   /** Returns the policy of a user's service; the default one if that is removed. */
   public DataPolicy policy(SlotUse user) {
-    return service(user.service()).map(it -> view.dataPolicy(it.spec())).orElse(DataPolicy.DEFAULT);
+    return service(user.service())
+        .map(
+            it ->
+                home(user)
+                    .map(home -> view.dataPolicy(it.spec(), node(home)))
+                    .orElseGet(() -> view.dataPolicy(it.spec())))
+        .orElse(DataPolicy.DEFAULT);
   }
 
   public Optional<Service> service(String name) {

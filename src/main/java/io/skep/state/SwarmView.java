@@ -1,5 +1,6 @@
 package io.skep.state;
 
+import io.skep.model.spec.node.Maintenance;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.node.Node;
@@ -390,6 +391,18 @@ public record SwarmView(
     return has(Default.COMPOSE_WAITS)
         ? DataPolicy.of(spec, usual)
         : DataPolicy.declared(spec).orElse(usual);
+  }
+
+  /** The same for a slot whose data are on this node, which may be under {@link Maintenance}. */
+  public DataPolicy dataPolicy(ServiceSpec spec, NodeId home) {
+    DataPolicy policy = dataPolicy(spec);
+    return policy instanceof DataPolicy.After && isUnderMaintenance(home)
+        ? new DataPolicy.Never()
+        : policy;
+  }
+
+  public boolean isUnderMaintenance(@Nullable NodeId id) {
+    return id != null && node(id).filter(it -> Maintenance.isOn(it.value().spec())).isPresent();
   }
 
   /** Returns the format of the release whose defaults the swarm has. */

@@ -59,7 +59,8 @@ public record DrainRoutes(Gate gate) {
             .put("slot", each.task().slot())
             .put("phase", each.phase().name().toLowerCase(Locale.ROOT))
             .put("reason", each.reason())
-            .put("overdue", each.overdue());
+            .put("overdue", each.overdue())
+            .put("stays", each.stays());
     Optional.ofNullable(each.to()).ifPresent(to -> json.put("to", names.node(to)));
     return json;
   }

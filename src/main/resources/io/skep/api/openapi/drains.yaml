@@ -47,3 +47,4 @@ components:
         reason: { type: string, description: what it waits for or what is wrong; may be empty }
         to: { type: string, description: the node of its replacement }
         overdue: { type: boolean, description: whether it was still on the node at the deadline }
+        stays: { type: boolean, description: "whether it runs, and cannot leave before the deadline" }
