@@ -159,11 +159,14 @@ public final class AddressReservations {
             .toList();
   }
 
-  /** Adds the subnets of a new overlay network. Its admission rule has reserved them. */
+  /**
+   * Adds the swarm's default encryption and the subnets to a new overlay network. Its admission rule
+   * has reserved those.
+   */
   static NetworkCommand network(SwarmView view, NetworkCommand command) {
     return command instanceof CreateNetwork create
         ? new CreateNetwork(
-            create.spec(),
+            view.encryptsByDefault() ? create.spec().encryptedByDefault() : create.spec(),
             view.shared()
                 .addresses()
                 .allocate(create.spec(), view.cluster(), routes(view))

@@ -89,6 +89,8 @@ public enum Feature {
   HTTPS_KEY(5, "the key x-skep-https"),
   /** An earlier leader would run the restore command with the volumes of the backup. */
   VOLUME_BACKUPS(5, "skep data restore"),
+  /** An earlier leader would ignore it. */
+  DEFAULT_ENCRYPTION(5, "the swarm's label io.skep.network.encrypted", "it has no effect"),
   MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
   /** An earlier manager would convert the files back, and an earlier node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),

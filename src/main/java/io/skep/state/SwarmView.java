@@ -1,5 +1,7 @@
 package io.skep.state;
 
+import io.skep.model.Immutable;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.node.Maintenance;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.Cluster;
@@ -403,6 +405,14 @@ public record SwarmView(
 
   public boolean isUnderMaintenance(@Nullable NodeId id) {
     return id != null && node(id).filter(it -> Maintenance.isOn(it.value().spec())).isPresent();
+  }
+
+  /** Whether new overlay networks are encrypted unless they say otherwise. */
+  public boolean encryptsByDefault() {
+    SwarmSpec spec = cluster == null ? null : cluster.value().spec();
+    return spec != null
+        && allows(Feature.DEFAULT_ENCRYPTION)
+        && "true".equals(Immutable.sortedOrEmpty(spec.labels()).get(NetworkSpec.ENCRYPTED_LABEL));
   }
 
   /** Returns the format of the release whose defaults the swarm has. */

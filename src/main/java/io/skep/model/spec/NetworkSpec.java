@@ -50,6 +50,23 @@ public record NetworkSpec(
     return "overlay".equals(driver);
   }
 
+  /** The label of a swarm whose new overlay networks are encrypted unless they say otherwise. */
+  public static final String ENCRYPTED_LABEL = "io.skep.network.encrypted";
+
+  /** The driver option that encrypts a network, with the value that the swarm's label gives it. */
+  public static final Map.Entry<String, String> ENCRYPTED_BY_DEFAULT =
+      Map.entry("encrypted", "default");
+
+  /** Returns this network as a swarm with {@link #ENCRYPTED_LABEL} creates it. */
+  public NetworkSpec encryptedByDefault() {
+    Map<String, String> all = new TreeMap<>(Immutable.sortedOrEmpty(options));
+    all.putIfAbsent(ENCRYPTED_BY_DEFAULT.getKey(), ENCRYPTED_BY_DEFAULT.getValue());
+    return spans()
+        ? new NetworkSpec(
+            name, labels, driver, all, internal, attachable, ingress, ipv6, ipamDriver, ipamOptions, pools, predefined, configFrom)
+        : this;
+  }
+
   /** The driver option with the VXLAN network identifiers, separated by commas. */
   public static final String VXLANS = "com.docker.network.driver.overlay.vxlanid_list";
 

@@ -1,5 +1,6 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
@@ -138,6 +139,15 @@ public final class SwarmSpecs {
                 .map(labels -> labels.get(DataPolicy.LABEL))
                 .flatMap(DataPolicy::checkDefault)
                 .map(SpecFault::invalid),
+        () ->
+            Optional.ofNullable(spec.labels())
+                .map(labels -> labels.get(NetworkSpec.ENCRYPTED_LABEL))
+                .filter(value -> !value.matches("true|false"))
+                .map(
+                    value ->
+                        SpecFault.invalid(
+                            "%s: %s (expected: true or false)"
+                                .formatted(NetworkSpec.ENCRYPTED_LABEL, SpecFaults.quoted(value)))),
         () ->
             SpecFaults.invalidIf(
                 expiry != 0 && expiry < LEAST_CERT_EXPIRY,

@@ -24,6 +24,9 @@ final class NetworkDifferences {
     if (!orEmpty(declared.options()).containsKey(NetworkSpec.VXLANS)) {
       options.remove(NetworkSpec.VXLANS);
     }
+    if (!orEmpty(declared.options()).containsKey(NetworkSpec.ENCRYPTED_BY_DEFAULT.getKey())) {
+      options.entrySet().remove(NetworkSpec.ENCRYPTED_BY_DEFAULT);
+    }
     return Stream.of(
             Map.entry("driver", Objects.equals(present.driver(), declared.driver())),
             Map.entry("driver_opts", options.equals(orEmpty(declared.options()))),
