@@ -1,5 +1,7 @@
 package io.skep.api.swarm;
 
+import io.skep.model.ClusterId;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -67,6 +69,14 @@ public final class SwarmInfoSection implements SwarmInfo {
   public SwarmInfoSection(SwarmLifecycle lifecycle, Supplier<List<String>> troubles) {
     this.lifecycle = lifecycle;
     this.troubles = troubles;
+  }
+
+  @Override
+  public Optional<ClusterId> swarmId() {
+    return lifecycle
+        .manager()
+        .map(swarm -> swarm.view().current().cluster())
+        .map(cluster -> cluster.value().id());
   }
 
   @Override

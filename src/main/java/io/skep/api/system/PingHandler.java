@@ -1,5 +1,8 @@
 package io.skep.api.system;
 
+import io.skep.model.ClusterId;
+import java.util.Optional;
+import io.skep.model.SwarmHeader;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -41,6 +44,10 @@ final class PingHandler implements Handler {
             .with("Pragma", "no-cache")
             .with("Swarm", state())
             .with(Default.HEADER, Integer.toString(swarm.defaults()));
+    Optional<ClusterId> id = swarm.swarmId();
+    if (id.isPresent()) {
+      answer = answer.with(SwarmHeader.NAME, id.get().value());
+    }
     return facts.builderVersion().isEmpty()
         ? answer
         : answer.with("Builder-Version", facts.builderVersion());

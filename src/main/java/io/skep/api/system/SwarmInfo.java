@@ -1,5 +1,7 @@
 package io.skep.api.system;
 
+import io.skep.model.ClusterId;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.api.gate.LocalNodeState;
@@ -22,6 +24,11 @@ public interface SwarmInfo {
   /** The format of the release whose defaults this node's swarm has. */
   default int defaults() {
     return Default.NEWEST;
+  }
+
+  /** The ID of the swarm, if this node is one of its managers. */
+  default Optional<ClusterId> swarmId() {
+    return Optional.empty();
   }
 
   /** The {@code Swarm} object of {@code GET /info}, in the format of this API version. */

@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import java.util.List;
 import io.skep.model.Feature;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -325,7 +326,10 @@ public final class ApiClient implements AutoCloseable {
       }
       return "Is it running?";
     } catch (IOException noSocket) {
-      return "Is it running?";
+      List<String> known = SwarmContext.names(DockerConfig.of(System.getenv()));
+      return known.isEmpty()
+          ? "Is it running?"
+          : "Is it running? For a swarm on other hosts, add --context " + String.join(" or ", known);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.skep.cli.client;
 
+import java.util.Optional;
+import java.nio.file.Path;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -26,7 +28,8 @@ public final class ApiClientOptions {
       names = "--context",
       paramLabel = "NAME",
       description =
-          "the Docker context with that address (default: DOCKER_CONTEXT, else the current one)")
+          "the Docker context with that address (default: DOCKER_CONTEXT, else x-skep-context of"
+              + " compose.yaml, else the current one)")
   @Nullable String context;
 
   @Option(names = "--json", description = "print JSON")
@@ -41,6 +44,11 @@ public final class ApiClientOptions {
   /** A parser may run several commands, with other options each. */
   private final Map<EndpointChoice, Endpoint> chosen = new ConcurrentHashMap<>();
 
+  /** The context of the files that the command reads; null if it reads none. */
+  private @Nullable String ofFiles;
+
+  private boolean anyManager = true;
+
   /** Returns the daemon. All clients of a command share it, and so its SSH connection. */
   public Endpoint endpoint() {
     return chosen.computeIfAbsent(choice(), EndpointChoice::anywhere);
@@ -52,8 +60,38 @@ public final class ApiClientOptions {
     return endpoint();
   }
 
+  /** Keeps another host of the context from standing in, for a command that changes one node. */
+  public ApiClientOptions onlyFirstHost() {
+    anyManager = false;
+    return this;
+  }
+
+  /**
+   * Takes the context that the command's Compose files name, and fails if another is chosen.
+   *
+   * @param name empty if they name none
+   */
+  public void followFiles(String name) {
+    ofFiles = name;
+    if (!name.isEmpty()) {
+      choice().requireProjectContext();
+    }
+  }
+
+  /** Returns the name of the context that the user has chosen; empty for none or an address. */
+  public Optional<String> contextName() {
+    return choice().contextName();
+  }
+
   private EndpointChoice choice() {
-    return new EndpointChoice(host, context, System.getenv());
+    Map<String, String> environment = System.getenv();
+    String ofProject =
+        ofFiles != null
+            ? ofFiles
+            : ProjectContext.in(Path.of("").toAbsolutePath())
+                .filter(DockerConfig.of(environment)::hasContext)
+                .orElse("");
+    return new EndpointChoice(host, context, ofProject, anyManager, environment);
   }
 
   /** Returns a client for complete responses. */

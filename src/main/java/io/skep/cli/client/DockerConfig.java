@@ -55,9 +55,8 @@ public record DockerConfig(Path folder) {
 
   /** Returns a context; throws {@link CommandFailed} if there is none with this name. */
   Context context(String name) {
-    Path file = folder.resolve("contexts/meta").resolve(id(name)).resolve("meta.json");
     try {
-      JsonNode docker = read(file).at("/Endpoints/docker");
+      JsonNode docker = read(contextFile(name)).at("/Endpoints/docker");
       if (docker.path("Host").asText("").isEmpty()) {
         throw new CommandFailed(
             "context: "
@@ -71,6 +70,20 @@ public record DockerConfig(Path folder) {
     } catch (IOException e) {
       throw new CommandFailed("context " + name + ": " + e.getMessage());
     }
+  }
+
+  Path contextFile(String name) {
+    return folder.resolve("contexts/meta").resolve(id(name)).resolve("meta.json");
+  }
+
+  /** Whether there is a context with this name. */
+  public boolean hasContext(String name) {
+    return Files.exists(contextFile(name));
+  }
+
+  /** Returns the address of a context; throws {@link CommandFailed} if there is none. */
+  public String address(String context) {
+    return context(context).host();
   }
 
   private static String id(String name) {
@@ -98,7 +111,7 @@ public record DockerConfig(Path folder) {
     return Files.exists(file) ? TextFile.read(file) : "";
   }
 
-  private static ObjectNode read(Path file) throws IOException {
+  static ObjectNode read(Path file) throws IOException {
     return parse(file, text(file));
   }
 

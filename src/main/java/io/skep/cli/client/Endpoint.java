@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import io.skep.model.display.PlainText;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
 import io.skep.cli.tunnel.SshAddress;
@@ -36,6 +37,7 @@ public final class Endpoint {
       String given,
       String context,
       @Nullable Tls tls,
+      SshTunnel.Others others,
       String skepSocket,
       Map<String, String> environment) {
     this.address =
@@ -44,27 +46,42 @@ public final class Endpoint {
             : given.matches("[\\w.-]+:\\d+") ? "tcp://" + given : given;
     this.context = context;
     this.environment = environment;
-    this.tunnel = address.startsWith("ssh://") ? tunnel(address, skepSocket, environment) : null;
+    this.tunnel = address.startsWith("ssh://") ? tunnel(address, others, skepSocket, environment) : null;
     this.uri = parse(tunnel == null ? address : "unix://" + tunnel.socket());
     this.tls = uri.getScheme().equals("tcp") ? tls : null;
   }
 
   /** Returns Skep at an address. The path of a unix socket may be given without {@code unix://}. */
   public static Endpoint at(String address, Map<String, String> environment) {
-    return new Endpoint(address, "", tlsOf(environment), DEFAULT_SOCKET, environment);
+    return new Endpoint(address, "", tlsOf(environment), SshTunnel.Others.NONE, DEFAULT_SOCKET, environment);
   }
 
   /** The same for a Docker Engine. */
   public static Endpoint ofEngine(String address, Map<String, String> environment) {
-    return new Endpoint(address, "", tlsOf(environment), "", environment);
+    return new Endpoint(address, "", tlsOf(environment), SshTunnel.Others.NONE, "", environment);
   }
 
-  /** Returns Skep at the address of a Docker context, with that context's certificates. */
-  static Endpoint ofContext(String name, Map<String, String> environment) {
+  /**
+   * Returns Skep at the address of a Docker context, with that context's certificates.
+   *
+   * @param anyManager whether another host that the context knows may stand in for its first
+   */
+  static Endpoint ofContext(String name, boolean anyManager, Map<String, String> environment) {
     DockerConfig.Context context = DockerConfig.of(environment).context(name);
     Tls tls = new Tls(context.certificates(), context.skipsVerification());
     boolean isTls = tls.skipsVerification() || Files.isDirectory(tls.folder());
-    return new Endpoint(context.host(), name, isTls ? tls : null, DEFAULT_SOCKET, environment);
+    SshTunnel.Others others =
+        SwarmContext.find(DockerConfig.of(environment), name)
+            .filter(_ -> anyManager)
+            .map(
+                known ->
+                    new SshTunnel.Others(
+                        known.swarm(),
+                        known.others(),
+                        note -> System.err.println("skep: " + PlainText.line(note))))
+            .orElse(SshTunnel.Others.NONE);
+    return new Endpoint(
+        context.host(), name, isTls ? tls : null, others, DEFAULT_SOCKET, environment);
   }
 
   private static @Nullable Tls tlsOf(Map<String, String> environment) {
@@ -80,7 +97,7 @@ public final class Endpoint {
   }
 
   private static SshTunnel tunnel(
-      String address, String skepSocket, Map<String, String> environment) {
+      String address, SshTunnel.Others others, String skepSocket, Map<String, String> environment) {
     SshAddress parsed =
         SshAddress.parse(address)
             .orElseThrow(
@@ -91,7 +108,7 @@ public final class Endpoint {
                                 address.replaceFirst("^(ssh://[^/:@\\[]*):.*@", "$1:PASSWORD@"),
                                 SshAddress.FORM)));
     try {
-      return new SshTunnel(parsed, skepSocket, environment);
+      return new SshTunnel(parsed, others, skepSocket, environment);
     } catch (IOException e) {
       throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
     }

@@ -1,5 +1,7 @@
 package io.skep.cli.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.model.Default;
 import java.nio.file.Files;
@@ -13,12 +15,53 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the daemon in the order of the {@code docker} command: an option, a variable with an
- * address, DOCKER_CONTEXT, the current context.
+ * address, DOCKER_CONTEXT, the current context. The context of a project comes before the last.
+ *
+ * @param ofProject the context that Compose files name; empty if they name none
+ * @param anyManager whether another host of a context may stand in for its first
  */
 record EndpointChoice(
-    @Nullable String host, @Nullable String context, Map<String, String> environment) {
+    @Nullable String host,
+    @Nullable String context,
+    String ofProject,
+    boolean anyManager,
+    Map<String, String> environment) {
   private static final String NO_CONTEXT = "default";
   private static final int PING_SECONDS = 5;
+
+  EndpointChoice(@Nullable String host, @Nullable String context, Map<String, String> environment) {
+    this(host, context, "", true, environment);
+  }
+
+  /** Returns the name of the context that the user has chosen; empty for none or an address. */
+  Optional<String> contextName() {
+    if (context != null && !context.isEmpty()) {
+      return Optional.of(context).filter(name -> !name.equals(NO_CONTEXT));
+    }
+    return address().isPresent() ? Optional.empty() : impliedContext();
+  }
+
+  /** Fails unless the daemon is that of the project's context, which must exist. */
+  void requireProjectContext() {
+    DockerConfig config = DockerConfig.of(environment);
+    if (!config.hasContext(ofProject)) {
+      throw new CommandFailed(
+          "%s: %s (expected: a context that 'docker context ls' lists; skep setup --context %s USER@HOST creates it)"
+              .formatted(ProjectContext.KEY, ofProject, ofProject));
+    }
+    Optional<String> named =
+        context != null && !context.isEmpty()
+            ? Optional.of(context)
+            : address().or(() -> variable("DOCKER_CONTEXT"));
+    List<String> same = new ArrayList<>(List.of(ofProject, config.address(ofProject)));
+    SwarmContext.find(config, ofProject)
+        .ifPresent(known -> known.hosts().forEach(it -> same.add("ssh://" + it.address().login())));
+    if (named.isPresent() && !same.contains(named.get())) {
+      throw new CommandFailed(
+          "nothing was changed: the files are for the context %s (%s), but an option or a variable names %s"
+              .formatted(ofProject, ProjectContext.KEY, named.get()));
+    }
+  }
 
   /** Returns the daemon for a command that works from anywhere. */
   Endpoint anywhere() {
@@ -50,24 +93,30 @@ record EndpointChoice(
         throw new CommandFailed("--host with --context (expected: one of them)");
       }
       if (!context.equals(NO_CONTEXT)) {
-        return Optional.of(Endpoint.ofContext(context, environment));
+        return Optional.of(Endpoint.ofContext(context, anyManager, environment));
       }
     }
-    return Optional.ofNullable(host)
-        .or(() -> variable("SKEP_HOST", "DOCKER_HOST"))
-        .map(address -> Endpoint.at(address, environment));
+    return address().map(address -> Endpoint.at(address, environment));
+  }
+
+  private Optional<String> address() {
+    return Optional.ofNullable(host).or(() -> variable("SKEP_HOST", "DOCKER_HOST"));
+  }
+
+  private Optional<String> impliedContext() {
+    return variable("DOCKER_CONTEXT")
+        .filter(_ -> followsContexts())
+        .or(() -> Optional.of(ofProject).filter(name -> !name.isEmpty()))
+        .or(
+            () ->
+                Optional.of(DockerConfig.of(environment).currentContext())
+                    .filter(_ -> followsContexts()))
+        .filter(name -> !name.isEmpty() && !name.equals(NO_CONTEXT));
   }
 
   private Optional<Endpoint> ofCurrentContext() {
-    return Optional.ofNullable(context)
-        .filter(name -> !name.isEmpty())
-        .or(
-            () ->
-                variable("DOCKER_CONTEXT")
-                    .or(() -> Optional.of(DockerConfig.of(environment).currentContext()))
-                    .filter(_ -> followsContexts()))
-        .filter(name -> !name.isEmpty() && !name.equals(NO_CONTEXT))
-        .map(name -> Endpoint.ofContext(name, environment))
+    return contextName()
+        .map(name -> Endpoint.ofContext(name, anyManager, environment))
         .filter(endpoint -> !isOwnEngine(endpoint));
   }
 

@@ -1,5 +1,6 @@
 package io.skep.cli.compose;
 
+import io.skep.cli.client.ProjectFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +23,6 @@ import java.util.stream.Stream;
 record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
   static final Path STANDARD_INPUT = Path.of("-");
 
-  private static final List<String> NAMES =
-      List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
 
   static ChosenFiles of(Shell shell, List<String> compose, List<String> env, Consumer<String> warn)
       throws IOException {
@@ -79,29 +78,18 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
     if (!listed.isEmpty()) {
       return listed;
     }
-    for (Path directory = shell.directory(); directory != null; directory = directory.getParent()) {
-      Optional<Path> main = first(directory, "");
-      if (main.isPresent()) {
-        List<Path> files =
-            Stream.concat(main.stream(), first(directory, ".override").stream()).toList();
-        if (files.size() > 1 || !directory.equals(shell.directory())) {
-          warn.accept(
-              "reading "
-                  + files.stream().map(Path::toString).collect(Collectors.joining(" and "))
-                  + "; choose other files with -c");
-        }
-        return files;
-      }
+    List<Path> files = ProjectFiles.in(shell.directory());
+    if (files.isEmpty()) {
+      throw new IOException(
+          "no Compose file in %s or above (expected: -c FILE, or one of %s)"
+              .formatted(shell.directory(), String.join(", ", ProjectFiles.NAMES)));
     }
-    throw new IOException(
-        "no Compose file in %s or above (expected: -c FILE, or one of %s)"
-            .formatted(shell.directory(), String.join(", ", NAMES)));
-  }
-
-  private static Optional<Path> first(Path directory, String infix) {
-    return NAMES.stream()
-        .map(name -> directory.resolve(name.replace(".", infix + ".")))
-        .filter(Files::isRegularFile)
-        .findFirst();
+    if (files.size() > 1 || !shell.directory().equals(files.getFirst().getParent())) {
+      warn.accept(
+          "reading "
+              + files.stream().map(Path::toString).collect(Collectors.joining(" and "))
+              + "; choose other files with -c");
+    }
+    return files;
   }
 }

@@ -1,5 +1,7 @@
 package io.skep.cli.compose;
 
+import io.skep.cli.client.ProjectContext;
+import io.skep.cli.client.SwarmContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
@@ -52,6 +54,14 @@ public final class ComposeOptions {
       description = "Send your registry logins, so that the nodes can pull private images.")
   private boolean withRegistryAuth;
 
+  private Consumer<String> onContext = _ -> {};
+
+  /** Has a listener hear the context that the files name, or none, before the swarm is asked. */
+  public ComposeOptions onContext(Consumer<String> listener) {
+    onContext = listener;
+    return this;
+  }
+
   /**
    * Reads the files.
    *
@@ -75,6 +85,13 @@ public final class ComposeOptions {
     try (Sources sources = new Sources()) {
       try {
         sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
+        String context = sources.survey().declaredContext();
+        if (!context.isEmpty() && !SwarmContext.isName(context)) {
+          throw new IOException(
+              "%s: %s (expected: the name of a Docker context, without variables)"
+                  .formatted(ProjectContext.KEY, PlainText.quoted(context)));
+        }
+        onContext.accept(context);
         ComposeFiles read =
             new ComposeReader(shell, sources, warnings::add)
                 .read(stack, profiles, () -> format(sources.survey(), ofSwarm));

@@ -1,5 +1,6 @@
 package io.skep.cli.compose;
 
+import io.skep.cli.client.ProjectContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.compose.FileFormat;
@@ -36,6 +37,7 @@ final class Survey {
   private final Map<String, List<Path>> includedEnv = new HashMap<>();
   private String declaredFormat = "";
   private String declaredName = "";
+  private String declaredContext = "";
   private boolean needsCompose;
 
   /** Returns the text of each file, with plain line ends and no byte order mark. */
@@ -56,6 +58,11 @@ final class Survey {
   /** Returns the name that the files give their project, as it is written; empty for none. */
   String declaredName() {
     return declaredName;
+  }
+
+  /** Returns the Docker context that the files name, as it is written; empty for none. */
+  String declaredContext() {
+    return declaredContext;
   }
 
   /** Whether the files have syntax that {@code docker stack config} would refuse or misread. */
@@ -121,9 +128,12 @@ final class Survey {
       document.path("services").forEachEntry(this::noteLosses);
       document.path("volumes").forEachEntry(volumes::put);
       String name = document.path("name").asText(declaredName);
+      String context = document.path(ProjectContext.KEY).asText(declaredContext);
       follow(document, directory, env);
       document.path("secrets").forEachEntry((key, _) -> includedEnv.putIfAbsent(key, env));
-      declaredName = name; // That of an included file does not count.
+      // Those of an included file do not count.
+      declaredName = name;
+      declaredContext = context;
     }
   }
 

@@ -165,7 +165,7 @@ public final class DeployCommand implements Callable<Integer> {
       throw new CommandFailed(
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
-    ComposeFiles files = compose.read(stack, this::formatInSwarm, warn);
+    ComposeFiles files = compose.onContext(api::followFiles).read(stack, this::formatInSwarm, warn);
     ObjectNode body =
         files
             .body()

@@ -72,7 +72,7 @@ public final class MoveCommand implements Callable<Integer> {
             .put("dataPathAddress", dataPath);
     managers.forEach(body.putArray("managers")::add);
     String ask = body.toString();
-    try (ApiClient apiClient = apiClientOptions.connect();
+    try (ApiClient apiClient = apiClientOptions.onlyFirstHost().connect();
         Response moved = apiClient.send(Request.Method.POST, "/skep/v1/address", ask)) {
       JsonNode answer = PlainJson.MAPPER.readTree(moved.getBody());
       PrintWriter out = spec.commandLine().getOut();

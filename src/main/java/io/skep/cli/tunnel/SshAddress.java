@@ -45,6 +45,19 @@ public record SshAddress(String user, String host, String port, String socket) {
     }
   }
 
+  /** Parses {@code [USER@]HOST[:PORT]}, with or without {@code ssh://}; empty if it is none. */
+  public static Optional<SshAddress> parseLogin(String text) {
+    return parse(text.startsWith("ssh://") ? text : "ssh://" + text)
+        .filter(address -> address.socket.isEmpty());
+  }
+
+  /** Returns {@code [USER@]HOST[:PORT]}. */
+  public String login() {
+    return (user.isEmpty() ? "" : user + "@")
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + (port.isEmpty() ? "" : ":" + port);
+  }
+
   private static String decoded(Matcher parts, int group) {
     String part = Objects.requireNonNullElse(parts.group(group), "");
     return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package io.skep.cli.tunnel;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * so that the user is asked once and a firewall counts one connection.
  */
 final class SshProcesses {
+  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
   private static final int MOST_WORDS = 4096;
 
   /** Control-C reaches all processes of a terminal, but {@code skep run} has to outlive it. */
@@ -37,6 +40,7 @@ final class SshProcesses {
   private final SshAddress address;
   private final Map<String, String> environment;
   private final Path control;
+  private final Duration connectTimeout;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
   private @Nullable Boolean userShares;
   private boolean ended;
@@ -59,7 +63,8 @@ final class SshProcesses {
     }
   }
 
-  SshProcesses(SshAddress address, Map<String, String> environment, Path control) {
+  SshProcesses(SshAddress address, Map<String, String> environment, Path control, Duration connectTimeout) {
+    this.connectTimeout = connectTimeout;
     this.address = address;
     this.environment = environment;
     this.control = control;
@@ -93,7 +98,7 @@ final class SshProcesses {
     // Settings for the user's shells on that host must not apply here.
     for (String setting :
         List.of(
-            "ConnectTimeout=30",
+            "ConnectTimeout=" + connectTimeout.toSeconds(),
             "ServerAliveInterval=15",
             "ClearAllForwardings=yes",
             "RemoteCommand=none",

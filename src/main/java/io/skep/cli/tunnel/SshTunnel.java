@@ -1,5 +1,10 @@
 package io.skep.cli.tunnel;
 
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import io.skep.files.Directories;
+import java.util.stream.Stream;
+import io.skep.model.SwarmHeader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.skep.cli.tunnel.SshProcesses.Started;
@@ -25,17 +30,14 @@ public final class SshTunnel implements AutoCloseable {
   /** The limit of ufw blocks the sixth connection within 30 seconds. */
   private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(8);
 
-  private static final int LONGEST_HEAD = 8192;
+  /** A host that is off does not answer at all, and the next manager can be asked instead. */
+  private static final Duration CONNECT_TIMEOUT_WITH_OTHERS = Duration.ofSeconds(6);
 
-  /** The exit codes of a shell that cannot start docker, and that of ssh itself. */
-  private static final List<Integer> NOT_STARTED = List.of(126, 127, 255);
-
-  private final SshAddress given;
-  private final String skepSocket;
   private final Path folder;
-  private final SshProcesses ssh;
+  private final List<SshRoute> routes = new ArrayList<>();
+  private final Others others;
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
-  private volatile SshAddress reached;
+  private volatile SshRoute route;
 
   /** The process that has found the daemon. It stays, and so keeps the login open. */
   private volatile @Nullable Started held;
@@ -44,26 +46,41 @@ public final class SshTunnel implements AutoCloseable {
   private long failedAt;
 
   /**
+   * The hosts to try if the first has no manager of a swarm that answers.
+   *
+   * @param swarm the ID of that swarm; empty if any daemon on the first host will do
+   * @param note hears which host is used in place of the first, and why
+   */
+  public record Others(String swarm, List<SshAddress> hosts, Consumer<String> note) {
+    public static final Others NONE = new Others("", List.of(), _ -> {});
+  }
+
+  /**
    * Creates the socket, but does not log in yet. The tunnel is closed when this process ends.
    *
    * @param skepSocket where to look for Skep if the user's {@code docker} on that host does not
    *     lead to it; empty if a Docker Engine is wanted
    */
-  public SshTunnel(SshAddress address, String skepSocket, Map<String, String> environment)
+  public SshTunnel(
+      SshAddress address, Others others, String skepSocket, Map<String, String> environment)
       throws IOException {
-    this.given = address;
-    this.reached = address;
-    this.skepSocket = skepSocket;
+    this.others = others;
     // Only this user can enter the folder. Its names are short, as a socket's path is limited.
     this.folder = Files.createTempDirectory("skep");
-    this.ssh = new SshProcesses(address, environment, folder.resolve("c"));
+    Duration timeout =
+        others.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : CONNECT_TIMEOUT_WITH_OTHERS;
+    for (SshAddress host : Stream.concat(Stream.of(address), others.hosts().stream()).toList()) {
+      Path control = folder.resolve("c" + routes.size());
+      routes.add(new SshRoute(host, skepSocket, new SshProcesses(host, environment, control, timeout)));
+    }
+    this.route = routes.getFirst();
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     listeners.add(
         Relay.listen(
             UnixDomainSocketAddress.of(socket()),
             () -> {
               open();
-              return Relay.Peer.of(ssh.session(reached.dial()).process());
+              return Relay.Peer.of(route.dial().process());
             }));
   }
 
@@ -81,7 +98,7 @@ public final class SshTunnel implements AutoCloseable {
       throw failure;
     }
     try {
-      held = find(present != null);
+      held = others.swarm().isEmpty() ? route.find().login() : findManager();
     } catch (IOException e) {
       failure = e;
       failedAt = System.nanoTime();
@@ -89,87 +106,43 @@ public final class SshTunnel implements AutoCloseable {
     }
   }
 
-  /** Once the daemon was found, it is not looked for elsewhere. */
-  private Started find(boolean wasFound) throws IOException {
-    Started first = ssh.login(reached.dial());
-    String head = ping(first);
-    if (isSkep(head) || (skepSocket.isEmpty() && isHttp(head))) {
-      return first;
-    }
-    try {
-      String problem = problem(first, head);
-      boolean dockerRan = isHttp(head) || (head.isEmpty() && !NOT_STARTED.contains(first.status()));
-      if (wasFound || !dockerRan || skepSocket.isEmpty() || !given.socket().isEmpty()) {
-        throw new IOException(problem);
-      }
-      SshAddress usual = given.at(skepSocket);
-      Started second = isHttp(head) ? ssh.session(usual.dial()) : ssh.login(usual.dial());
-      String other = ping(second);
-      if (!isSkep(other)) {
-        String also = problem(second, other);
-        second.process().destroy();
-        throw new IOException(
-            (also.equals(problem) ? also : problem + "; at " + skepSocket + ": " + also)
-                + ". If Skep runs on that host, root there can let you in by: skep context --user "
-                + (given.user().isEmpty() ? "USER" : given.user()));
-      }
-      reached = usual;
-      return second;
-    } finally {
-      endInput(first);
-    }
-  }
-
-  /** The process goes on for as long as other sessions use its connection. */
-  private static void endInput(Started started) {
-    try {
-      started.process().getOutputStream().close();
-    } catch (IOException _) {
-      // It has ended.
-    }
-  }
-
-  private static String problem(Started started, String head) {
-    if (head.isEmpty()) {
-      return started.words();
-    }
-    return isHttp(head)
-        ? "a Docker Engine answers there, not Skep"
-        : "the login prints '"
-            + head.strip().lines().findFirst().orElse("")
-            + "' (expected: a shell that prints nothing)";
-  }
-
-  /** Returns the head of the answer to a ping, or what came instead; empty if nothing came. */
-  private static String ping(Started started) {
-    StringBuilder head = new StringBuilder();
-    try {
-      Process process = started.process();
-      process
-          .getOutputStream()
-          .write("HEAD /_ping HTTP/1.1\r\nHost: skep\r\n\r\n".getBytes(US_ASCII));
-      process.getOutputStream().flush();
-      InputStream in = process.getInputStream();
-      for (int next = in.read(); next >= 0; next = in.read()) {
-        head.append((char) next);
-        if (head.length() == LONGEST_HEAD
-            || (next == '\n'
-                && (!isHttp(head.toString()) || head.toString().endsWith("\r\n\r\n")))) {
-          break;
+  /**
+   * Finds a manager of the swarm, first on the host that was used last. Failing that, a daemon that
+   * is locked or in no swarm is taken, so that its own answers say what is wrong. A manager of
+   * another swarm is never taken.
+   */
+  private Started findManager() throws IOException {
+    List<String> problems = new ArrayList<>();
+    SshRoute lastResort = null;
+    for (SshRoute next : Stream.concat(Stream.of(route), routes.stream()).distinct().toList()) {
+      try {
+        SshRoute.Found found = next.find();
+        String swarm = found.header(SwarmHeader.NAME);
+        boolean isOther = !swarm.isEmpty() && !swarm.equals(others.swarm());
+        if (!isOther && found.header("Swarm").equals("active/manager")) {
+          if (!problems.isEmpty()) {
+            others.note().accept(problems.getFirst() + "; using " + next.name());
+          }
+          route = next;
+          return found.login();
         }
+        problems.add(
+            next.name()
+                + (isOther
+                    ? " belongs to another swarm than this context"
+                    : " is no manager at present (" + found.header("Swarm") + ")"));
+        SshRoute.endInput(found.login());
+        var _ = found.login().status();
+        lastResort = lastResort == null && !isOther ? next : lastResort;
+      } catch (IOException e) {
+        problems.add(next.name() + " does not answer: " + e.getMessage());
       }
-    } catch (IOException _) {
-      // The process has ended, and its words say why.
     }
-    return head.toString();
-  }
-
-  private static boolean isHttp(String head) {
-    return head.startsWith("HTTP/");
-  }
-
-  private static boolean isSkep(String head) {
-    return isHttp(head) && head.contains("\r\nServer: Skep/");
+    if (lastResort == null) {
+      throw new IOException(String.join("; ", problems));
+    }
+    route = lastResort;
+    return route.find().login();
   }
 
   /** Returns what ssh has said if the login has ended. */
@@ -186,8 +159,8 @@ public final class SshTunnel implements AutoCloseable {
    */
   public int forward(InetSocketAddress local, String target) throws IOException {
     open();
-    Started trial = ssh.forward(target);
-    if (ping(trial).isEmpty()) {
+    Started trial = route.ssh().forward(target);
+    if (SshRoute.ping(trial).isEmpty()) {
       throw new IOException(trial.words() + " (expected: an SSH server that forwards ports)");
     }
     trial.process().destroy();
@@ -196,7 +169,7 @@ public final class SshTunnel implements AutoCloseable {
             local,
             () -> {
               open();
-              return Relay.Peer.of(ssh.forward(target).process());
+              return Relay.Peer.of(route.ssh().forward(target).process());
             });
     listeners.add(listener);
     return listener.socket().getLocalPort();
@@ -214,10 +187,8 @@ public final class SshTunnel implements AutoCloseable {
       for (ServerSocketChannel listener : listeners) {
         listener.close();
       }
-      ssh.endAll();
-      for (Path file : List.of(socket(), folder.resolve("c"), folder)) {
-        Files.deleteIfExists(file);
-      }
+      routes.forEach(each -> each.ssh().endAll());
+      Directories.delete(folder);
     } catch (IOException _) {
       // What remains is a folder among the temporary files.
     }

@@ -1,0 +1,33 @@
+package io.skep.cli.client;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Finds the Compose files of a project as Compose does when nothing names them. */
+public final class ProjectFiles {
+  public static final List<String> NAMES =
+      List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+
+  private ProjectFiles() {}
+
+  /** Returns the main file in a directory or the nearest above, and then its override file. */
+  public static List<Path> in(Path start) {
+    for (Path directory = start; directory != null; directory = directory.getParent()) {
+      Optional<Path> main = first(directory, "");
+      if (main.isPresent()) {
+        return Stream.concat(main.stream(), first(directory, ".override").stream()).toList();
+      }
+    }
+    return List.of();
+  }
+
+  private static Optional<Path> first(Path directory, String infix) {
+    return NAMES.stream()
+        .map(name -> directory.resolve(name.replace(".", infix + ".")))
+        .filter(Files::isRegularFile)
+        .findFirst();
+  }
+}

@@ -1,0 +1,182 @@
+package io.skep.cli.tunnel;
+
+import java.util.Base64;
+import io.skep.files.Directories;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.nio.channels.ServerSocketChannel;
+import java.util.function.Supplier;
+import java.net.UnixDomainSocketAddress;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.skep.cli.tunnel.SshProcesses.Started;
+
+/**
+ * Runs scripts as root on another host, by SSH and, for any other user, by sudo. It also has a local
+ * socket that leads to Skep's daemon there, so that tokens and keys travel in requests, and appear
+ * in no list of processes. Thread-safe.
+ */
+public final class RootShell implements AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_OUTPUT_BYTES = 1 << 20;
+  private static final String MARK = "skep-login";
+
+  /** Prints who has logged in and at which address, and keeps the login open. */
+  private static final String GREETING =
+      "sh -c 'echo " + MARK + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
+
+  private static final String DIAL =
+      "exec docker --host unix:///run/skep/skep.sock system dial-stdio";
+
+  private final SshAddress address;
+  private final Path folder;
+  private final SshProcesses ssh;
+  private final ServerSocketChannel listener;
+  private volatile @Nullable Started login;
+  private volatile String user = "";
+  private volatile String serverAddress = "";
+  private volatile String sudo = "";
+  private volatile String password = "";
+
+  /** The exit code of a script, its standard output, and its standard error as one line. */
+  public record Result(int exit, String out, String err) {}
+
+  /** Creates the shell, but does not log in yet. It is closed when this process ends. */
+  public RootShell(SshAddress address, Map<String, String> environment) throws IOException {
+    this.address = address;
+    this.folder = Files.createTempDirectory("skep");
+    this.ssh = new SshProcesses(address, environment, folder.resolve("c"), CONNECT_TIMEOUT);
+    this.listener =
+        Relay.listen(
+            UnixDomainSocketAddress.of(socket()), () -> Relay.Peer.of(start(DIAL).process()));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+  }
+
+  /** Returns the local socket that leads to the daemon. */
+  public Path socket() {
+    return folder.resolve("s");
+  }
+
+  /** Returns the name of the user who has logged in. */
+  public String user() {
+    return user;
+  }
+
+  /** Returns the host's own address at which the login has arrived; empty if it is unknown. */
+  public String serverAddress() {
+    return serverAddress;
+  }
+
+  /**
+   * Logs in unless that is done, with the user's own settings for ssh. Throws with the words of ssh
+   * or sudo.
+   *
+   * @param askPassword returns the password for sudo if one is needed; empty if nobody can be asked
+   */
+  public synchronized void open(Supplier<Optional<String>> askPassword) throws IOException {
+    Started present = login;
+    if (present != null && present.process().isAlive()) {
+      return;
+    }
+    Started started = ssh.login(GREETING);
+    String line = Objects.requireNonNullElse(started.process().inputReader(UTF_8).readLine(), "");
+    List<String> words = List.of(line.split(" ", -1));
+    if (!words.getFirst().equals(MARK) || words.size() < 3) {
+      started.process().destroy();
+      throw new IOException(
+          line.isEmpty()
+              ? started.words()
+              : "the login prints '" + line + "' (expected: a shell that prints nothing)");
+    }
+    login = started;
+    user = words.get(1);
+    serverAddress = words.size() > 5 ? words.get(5) : "";
+    if (!words.get(2).equals("0") && sudo.isEmpty()) {
+      becomeRoot(askPassword);
+    }
+  }
+
+  /** With -k, sudo asks every time or never, so that a password never reaches a script's input. */
+  private void becomeRoot(Supplier<Optional<String>> askPassword) throws IOException {
+    sudo = "sudo -k -n ";
+    Result trial = run("true", InputStream.nullInputStream());
+    Optional<String> given =
+        trial.exit() == 1 ? askPassword.get().filter(it -> !it.isEmpty()) : Optional.empty();
+    if (given.isPresent()) {
+      sudo = "sudo -k -S -p '' ";
+      password = given.get() + "\n";
+      trial = run("true", InputStream.nullInputStream());
+    }
+    if (trial.exit() != 0) {
+      sudo = "";
+      password = "";
+      disconnect();
+      throw new IOException(
+          "%s cannot become root: %s (expected: root, or a user with sudo)"
+              .formatted(user, trial.err()));
+    }
+  }
+
+  /** Ends the login, as before a reboot. The next {@link #open} makes a new one. */
+  public synchronized void disconnect() {
+    Started present = login;
+    if (present != null) {
+      present.process().destroy();
+      var _ = present.status();
+    }
+  }
+
+  /** The script is encoded, as the user's login shell may have other rules for quotes than sh. */
+  private Started start(String script) throws IOException {
+    Started present = login;
+    if (present == null || !present.process().isAlive()) {
+      throw new IOException("the connection to " + address.login() + " is lost");
+    }
+    String encoded = Base64.getEncoder().encodeToString(script.getBytes(UTF_8));
+    Started started = ssh.session(sudo + "sh -c 'eval \"$(echo " + encoded + " | base64 -d)\"'");
+    started.process().getOutputStream().write(password.getBytes(UTF_8));
+    started.process().getOutputStream().flush();
+    return started;
+  }
+
+  /** Runs a script of sh with this input. The script is visible to other users of both hosts. */
+  public Result run(String script, InputStream input) throws IOException {
+    Started started = start(script);
+    Process process = started.process();
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try (OutputStream out = process.getOutputStream()) {
+                input.transferTo(out);
+              } catch (IOException _) {
+                // The script has ended early, and its exit code says why.
+              }
+            });
+    try (InputStream out = process.getInputStream()) {
+      String text = new String(out.readNBytes(MAX_OUTPUT_BYTES), UTF_8);
+      out.transferTo(OutputStream.nullOutputStream());
+      int exit = process.onExit().join().exitValue();
+      return new Result(exit, text, exit == 0 ? "" : started.words());
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      listener.close();
+      ssh.endAll();
+      Directories.delete(folder);
+    } catch (IOException _) {
+      // What remains is a folder among the temporary files.
+    }
+  }
+}
