@@ -442,6 +442,14 @@
         <directory>src/main/filtered-resources</directory>
         <filtering>true</filtering>
       </resource>
+      <!-- The proxy that "skep setup" deploys. -->
+      <resource>
+        <directory>deploy/example/https</directory>
+        <includes>
+          <include>compose.yaml</include>
+        </includes>
+        <targetPath>io/skep/cli/hosts</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>

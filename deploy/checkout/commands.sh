@@ -82,6 +82,7 @@ Usage: skep COMMAND
 Skep is not built yet; the first command builds it. docs/reference/commands.md
 describes all commands, and 'skep help' lists them after the build.
 
+  setup         Make a swarm of hosts over SSH.
   quickstart    Create a swarm of one node with a sample service.
   daemon        Run the daemon in the foreground.
 USAGE

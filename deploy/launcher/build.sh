@@ -48,7 +48,7 @@ must_build() { [ "${SKEP_NO_BUILD:-}" != 1 ] && is_stale; }
 
 is_stale() {
   [ ! -f "$jar" ] || [ ! -d "$home/target/lib" ] ||
-    [ -n "$(find "$home/pom.xml" "$home/src/main" -newer "$jar" -type f -print 2>/dev/null | head -n 1)" ]
+    [ -n "$(find "$home/pom.xml" "$home/src/main" "$home/deploy/example/https" -newer "$jar" -type f -print 2>/dev/null | head -n 1)" ]
 }
 
 # Prints an id for the jar $1 and the version of Java. A cache is only used for the same id.

@@ -54,7 +54,7 @@ package() {
   case "$kinds $arch" in *image*" $host_arch") ;; *image*) die "an image for $arch can only be built on $arch" ;; esac
   . "$home/deploy/package/runtime.sh"
   want_build
-  want asciidoctor asciidoctor
+  ! is_root || want asciidoctor asciidoctor
   want zip zip
   want unzip unzip
   case $kinds in *image*) want mmdebstrap mmdebstrap ;; esac
@@ -130,9 +130,14 @@ add_documents() {
   share=$tree/share
   "$java" -XX:TieredStopAtLevel=1 -cp "$jar:$home/target/lib/*:$home/target/tools/*" \
     "$home/deploy/package/Documents.java" "$home/target" "$share"
-  asciidoctor -b manpage "$share"/man/man1/*.adoc
-  rm "$share"/man/man1/*.adoc
-  gzip -9n "$share"/man/man1/*
+  if command -v asciidoctor >/dev/null 2>&1; then
+    asciidoctor -b manpage "$share"/man/man1/*.adoc
+    rm "$share"/man/man1/*.adoc
+    gzip -9n "$share"/man/man1/*
+  else
+    say "the packages get no man pages, as asciidoctor is missing"
+    rm -r "$share/man"
+  fi
   # The manual, and the files to which it links.
   (cd "$home" && cp -RL --parents ./*.md docs config deploy/cassandra deploy/compose.yaml deploy/example \
     deploy/monitoring deploy/skep.service src/main/resources/reference.conf \

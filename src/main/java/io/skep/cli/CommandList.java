@@ -1,5 +1,7 @@
 package io.skep.cli;
 
+import io.skep.cli.hosts.RebootCommand;
+import io.skep.cli.hosts.SetupCommand;
 import io.skep.cli.access.AccessCommand;
 import io.skep.cli.access.ContextCommand;
 import io.skep.cli.audit.AtCommand;
@@ -126,9 +128,10 @@ final class CommandList {
               new Entry("restore", null, "Create a swarm from a backup or a point in time")),
           group(
               "Nodes and data",
+              new Entry("reboot", RebootCommand.class, "Reboot the hosts one at a time"),
               new Entry("token", TokenCommand.class, "Manage join tokens that expire"),
               new Entry("rebalance", RebalanceCommand.class, "Move tasks to nodes that have fewer"),
-              new Entry("data", DataCommands.class, "Move local volumes to another node"),
+              new Entry("data", DataCommands.class, "List, move and restore local volumes"),
               new Entry(
                   "volume",
                   VolumeCommands.class,
@@ -136,6 +139,7 @@ final class CommandList {
               new Entry("move", MoveCommand.class, "Change this node's IP address")),
           group(
               "Set up",
+              new Entry("setup", SetupCommand.class, "Make a swarm of hosts over SSH, or add hosts to one"),
               new Entry("quickstart", null, "Start a swarm of one node with a sample service"),
               new Entry("context", ContextCommand.class, "Point the Docker CLI at Skep"),
               new Entry("docker-socket", null, "Serve Skep's API at /run/docker.sock"),
@@ -157,7 +161,7 @@ final class CommandList {
               new Entry(
                   "upgrade",
                   UpgradeCommand.class,
-                  "Show the versions of all nodes, or finish an upgrade"),
+                  "Upgrade the nodes one at a time, or finish an upgrade"),
               new Entry(
                   "subscription",
                   SubscriptionCommand.class,

@@ -91,6 +91,7 @@ public enum Feature {
   VOLUME_BACKUPS(5, "skep data restore"),
   /** An earlier leader would ignore it. */
   DEFAULT_ENCRYPTION(5, "the swarm's label io.skep.network.encrypted", "it has no effect"),
+  MAINTENANCE(5, "label io.skep.maintenance", "only an upgraded leader honours it"),
   MEMORY_RESERVATION(5, "label io.skep.option.memory-reservation"),
   /** An earlier manager would convert the files back, and an earlier node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),

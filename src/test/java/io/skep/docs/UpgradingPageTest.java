@@ -64,6 +64,7 @@ final class UpgradingPageTest {
     return switch (feature) {
       case VOLUME_RECORDS, DEFAULT_DATA_POLICY -> "../volumes.md";
       case BUILD_TAGS -> "compose-files.md#builds";
+      case MAINTENANCE -> "../nodes.md#reboot-the-hosts";
       case HTTPS_KEY -> "../networking.md#serve-a-site-over-https";
       case VOLUME_BACKUPS -> "../backup.md#restore-a-volume";
       case DEFAULT_ENCRYPTION -> "../networking.md#connect-services";

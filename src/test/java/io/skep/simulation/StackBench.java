@@ -90,6 +90,7 @@ final class StackBench {
   /** Gives a draft what is known of its images; null if nothing is. */
   @Nullable Function<StackSpec, StackImages> images;
 
+  private boolean overlaps;
   private final StackLaws laws = new StackLaws();
   private final Map<DeploymentId, StackChanges> started = new HashMap<>();
 
@@ -100,7 +101,12 @@ final class StackBench {
   /** The same with a defect in each command that the leader plans for a deployment. */
   StackBench(RandomGenerator random, UnaryOperator<PlannedCommand.OfDeployment> defect) {
     swarm = new SimulatedSwarm(random, 200);
-    swarm.listen(laws);
+    swarm.listen(
+        (before, after, event) -> {
+          if (!overlaps) {
+            laws.happened(before, after, event);
+          }
+        });
     Leases leases = new Leases(() -> 0);
     swarm.equipLeaders(
         leader -> {
@@ -330,6 +336,11 @@ final class StackBench {
             new ChangeAutomatically(
                 Automatic.Kind.SCALING, spec, service(name).revision(), 0, "load", null),
             swarm.user());
+  }
+
+  /** Turns the {@link StackLaws} off, which follow one deployment at a time. */
+  void allowOverlaps() {
+    overlaps = true;
   }
 
   void remove(String name) {

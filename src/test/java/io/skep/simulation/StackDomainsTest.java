@@ -66,6 +66,7 @@ final class StackDomainsTest {
   void noSequenceGivesADomainToTwoStacks(int seed) {
     RandomGenerator random = Seeds.generator(seed);
     bench.deploy(SITE.formatted("web", "first.example.com:80"));
+    bench.allowOverlaps();
     List<DeploymentId> ofFirstStack = new ArrayList<>();
     for (int round = 0; round < 8; round++) {
       List<DeploymentId> started = new ArrayList<>();

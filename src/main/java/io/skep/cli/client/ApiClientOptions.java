@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import java.util.stream.Stream;
 import java.util.Optional;
 import java.nio.file.Path;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -81,6 +82,18 @@ public final class ApiClientOptions {
   /** Returns the name of the context that the user has chosen; empty for none or an address. */
   public Optional<String> contextName() {
     return choice().contextName();
+  }
+
+  /** Returns the context that the option or DOCKER_CONTEXT names, which need not exist. */
+  public Optional<String> namedContext() {
+    return Stream.of(context, System.getenv("DOCKER_CONTEXT"))
+        .filter(name -> name != null && !name.isEmpty())
+        .findFirst();
+  }
+
+  /** Whether an option or a variable gives the daemon's address. */
+  public boolean namesAddress() {
+    return choice().address().isPresent();
   }
 
   private EndpointChoice choice() {

@@ -99,7 +99,7 @@ record EndpointChoice(
     return address().map(address -> Endpoint.at(address, environment));
   }
 
-  private Optional<String> address() {
+  Optional<String> address() {
     return Optional.ofNullable(host).or(() -> variable("SKEP_HOST", "DOCKER_HOST"));
   }
 

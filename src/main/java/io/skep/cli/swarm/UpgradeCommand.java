@@ -1,5 +1,10 @@
 package io.skep.cli.swarm;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.skep.cli.hosts.NodeUpgrades;
+import io.skep.cli.hosts.PackageOptions;
+import io.skep.cli.hosts.UpkeepOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
@@ -22,20 +27,28 @@ import picocli.CommandLine.Spec;
 /** {@code skep upgrade}. */
 @Command(
     name = "upgrade",
-    description = "Show the versions of all nodes, finish an upgrade, or adopt new defaults.")
+    description = "Upgrade the nodes over SSH, show their versions, finish an upgrade, or adopt new defaults.")
 public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
 
+  @Mixin private final PackageOptions packages = new PackageOptions();
+  @Mixin private final UpkeepOptions upkeep = new UpkeepOptions();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
+      index = "0",
       arity = "0..1",
-      paramLabel = "status|finish|defaults",
+      paramLabel = "status|nodes|finish|defaults",
       description =
-          "status (the default) shows the versions; finish turns new features on, after"
+          "status (the default) shows the versions; nodes installs a package on one host at a time,"
+              + " the leader last, and goes on where an earlier run has stopped; finish turns new features on, after"
               + " which no node can be downgraded; defaults lists and adopts changed defaults")
   String step = "status";
+
+  @Parameters(index = "1..*", paramLabel = "NODE", description = "with nodes: only these (default: all)")
+  List<String> nodes = new ArrayList<>();
 
   @Option(
       names = "--of",
@@ -45,12 +58,18 @@ public final class UpgradeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (!release.isEmpty() && !step.equals("defaults")) {
+      throw new CommandFailed("--of: " + release + " (expected: only with defaults)");
+    }
+    if (step.equals("nodes")) {
+      return new NodeUpgrades(spec, options, consent, packages, upkeep).run(nodes);
+    }
+    if (packages.isGiven() || !nodes.isEmpty()) {
+      throw new CommandFailed("a package or a node with " + step + " (expected: skep upgrade nodes)");
+    }
     try (ApiClient api = options.connect()) {
       if (step.equals("defaults")) {
         return adopt(api);
-      }
-      if (!release.isEmpty()) {
-        throw new CommandFailed("--of: " + release + " (expected: only with defaults)");
       }
       if (step.equals("finish") && consent.needsPreview(InScript.ACTS)) {
         print(api.get("/skep/v1/upgrade"), consent.text());
@@ -64,7 +83,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             case "finish" -> api.call(Request.Method.POST, "/skep/v1/upgrade/finish", "");
             default ->
                 throw new CommandFailed(
-                    "upgrade: " + step + " (expected: status, finish or defaults)");
+                    "upgrade: " + step + " (expected: status, nodes, finish or defaults)");
           };
       options.print(spec, status, out -> print(status, out));
       return 0;

@@ -43,6 +43,7 @@ public final class RootShell implements AutoCloseable {
   private volatile @Nullable Started login;
   private volatile String user = "";
   private volatile String serverAddress = "";
+  private volatile int serverPort = 22;
   private volatile String sudo = "";
   private volatile String password = "";
 
@@ -75,6 +76,10 @@ public final class RootShell implements AutoCloseable {
     return serverAddress;
   }
 
+  public int serverPort() {
+    return serverPort;
+  }
+
   /**
    * Logs in unless that is done, with the user's own settings for ssh. Throws with the words of ssh
    * or sudo.
@@ -99,6 +104,9 @@ public final class RootShell implements AutoCloseable {
     login = started;
     user = words.get(1);
     serverAddress = words.size() > 5 ? words.get(5) : "";
+    if (words.size() > 6 && words.get(6).matches("\\d{1,5}")) {
+      serverPort = Integer.parseInt(words.get(6));
+    }
     if (!words.get(2).equals("0") && sudo.isEmpty()) {
       becomeRoot(askPassword);
     }

@@ -1,0 +1,75 @@
+package io.skep.cli.hosts;
+
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.Directories;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.skep.model.Release;
+import java.util.stream.Stream;
+
+/** The source tree from which this command runs, and which can build the Debian package. */
+record Checkout(Path home) {
+  private static final List<String> SOURCES =
+      List.of("pom.xml", "skep", "src/main", "deploy/launcher", "deploy/package", "deploy/skep.service", "deploy/example/https/compose.yaml");
+
+  /** Returns the checkout that the launcher has named; empty for an installed command. */
+  static Optional<Checkout> ofLauncher() {
+    return Optional.ofNullable(System.getProperty("skep.checkout")).map(Path::of).map(Checkout::new);
+  }
+
+  private static String name(String arch) {
+    return "skep_" + Release.CURRENT.version().replace('-', '~') + "_" + arch + ".deb";
+  }
+
+  /** Each build empties target/dist, so packages for several architectures are kept beside it. */
+  private Path kept(String arch) {
+    return home.resolve("target/packages").resolve(name(arch));
+  }
+
+  /** Returns a package that is newer than all sources. */
+  Optional<PackageFile> built(String arch) {
+    return Stream.of(home.resolve("target/dist").resolve(name(arch)), kept(arch))
+        .filter(Files::isRegularFile)
+        .filter(this::isCurrent)
+        .findFirst()
+        .map(PackageFile::of);
+  }
+
+  private boolean isCurrent(Path built) {
+    long time = built.toFile().lastModified();
+    try {
+      for (String source : SOURCES) {
+        if (Directories.walk(home.resolve(source)).stream()
+            .anyMatch(file -> file.toFile().lastModified() > time)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  /** Runs {@code skep package}, whose messages go to the standard error. */
+  PackageFile build(String arch) {
+    ProcessBuilder build =
+        new ProcessBuilder(home.resolve("skep").toString(), "package", "--arch", arch, "deb")
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    try {
+      Process process = build.start();
+      process.getOutputStream().close();
+      if (process.onExit().join().exitValue() != 0) {
+        throw new CommandFailed("the package could not be built, and no host was changed");
+      }
+      Files.createDirectories(Directories.parent(kept(arch)));
+      Files.deleteIfExists(kept(arch));
+      return PackageFile.of(Files.createLink(kept(arch), home.resolve("target/dist").resolve(name(arch))));
+    } catch (IOException e) {
+      throw new CommandFailed("cannot build the package: " + CommandFailed.reason(e));
+    }
+  }
+}

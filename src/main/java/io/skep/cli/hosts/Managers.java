@@ -1,0 +1,94 @@
+package io.skep.cli.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.hosts.ListedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The swarm's API, through whichever of some hosts is a manager that answers. */
+final class Managers {
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
+  private static final Set<Integer> TRANSIENT = Set.of(0, 429, 500, 502, 503, 504);
+
+  private final List<RemoteHost> hosts;
+
+  Managers(List<RemoteHost> hosts) {
+    this.hosts = new ArrayList<>(hosts);
+  }
+
+  /** Returns the host that has answered last. */
+  RemoteHost current() {
+    return hosts.getFirst();
+  }
+
+  /** Sends requests that are safe to repeat, until a manager answers, as after an election. */
+  <T> T ask(Function<ApiClient, T> requests) {
+    List<T> answer = new ArrayList<>();
+    Waiting.require(
+        ANSWER_TIMEOUT,
+        () -> {
+          List<String> problems = new ArrayList<>();
+          while (problems.size() < hosts.size()) {
+            try {
+              answer.add(current().ask(requests));
+              return "";
+            } catch (CommandFailed failure) {
+              if (!TRANSIENT.contains(failure.status())) {
+                throw failure;
+              }
+              problems.add(failure.getMessage());
+              Collections.rotate(hosts, -1);
+            }
+          }
+          return "no manager answers: " + String.join("; ", problems);
+        });
+    return answer.getFirst();
+  }
+
+  JsonNode get(String path) {
+    return ask(api -> api.get(path));
+  }
+
+  List<ListedNode> nodes() {
+    return get("/nodes").valueStream().map(ListedNode::of).toList();
+  }
+
+  ListedNode node(String id) {
+    return ListedNode.of(get("/nodes/" + id));
+  }
+
+  /** Changes the spec of a node, which is read again if somebody else has changed it meanwhile. */
+  void update(String id, Consumer<ObjectNode> change) {
+    var _ =
+        ask(
+            api -> {
+              JsonNode node = api.get("/nodes/" + id);
+              ObjectNode spec = node.path("Spec").deepCopy();
+              change.accept(spec);
+              return spec.equals(node.path("Spec"))
+                  ? node
+                  : api.post("/nodes/" + id + "/update?version=" + node.at("/Version/Index"), spec);
+            });
+  }
+
+  /** Removes a node that is down. */
+  void remove(ListedNode node) {
+    update(node.id(), spec -> spec.put("Role", "worker"));
+    Waiting.require(
+        ANSWER_TIMEOUT,
+        () ->
+            get("/nodes/" + node.id()).has("ManagerStatus")
+                ? node.name() + " is still a manager"
+                : "");
+    var _ = ask(api -> api.call(Method.DELETE, "/nodes/" + node.id(), ""));
+  }
+}

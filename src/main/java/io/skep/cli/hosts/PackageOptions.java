@@ -1,0 +1,212 @@
+package io.skep.cli.hosts;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.io.ByteArrayInputStream;
+import io.skep.cli.client.CommandFailed;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.nio.file.Files;
+import io.skep.hosts.HostFacts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.skep.model.display.PlainText;
+import io.skep.model.Release;
+import java.net.URI;
+import java.net.URLConnection;
+import picocli.CommandLine.Option;
+
+/** The options that say where hosts get Skep's Debian package, and its way there. */
+public final class PackageOptions {
+  private static final String ON_HOST = "/var/lib/skep-setup/skep.deb";
+  private static final int MAX_KEY_BYTES = 1 << 20;
+  private static final int DOWNLOAD_TIMEOUT_MILLIS = 30_000;
+
+  @Option(
+      names = "--package",
+      paramLabel = "FILE",
+      description =
+          "Skep's Debian package; one for each architecture (default: built from this checkout,"
+              + " else that of the hosts' apt sources)")
+  private List<Path> paths = new ArrayList<>();
+
+  @Option(
+      names = "--apt-source",
+      paramLabel = "URL",
+      description = "add this apt repository to the hosts, and take the package from it")
+  private String source = "";
+
+  @Option(
+      names = "--apt-key",
+      paramLabel = "FILE",
+      description = "the public key of that repository (default for https: URL/skep.gpg)")
+  private @Nullable Path keyFile;
+
+  private final Map<String, PackageFile> files = new ConcurrentHashMap<>();
+  private final Optional<Checkout> checkout = Checkout.ofLauncher();
+  private String key = "";
+
+  /**
+   * A package that a host can install without further downloads.
+   *
+   * @param argument its name or its file, for apt
+   * @param sha256 that of the file; empty for a package from a repository
+   */
+  record Prepared(String argument, String version, String sha256) {
+    boolean isInstalledOn(HostFacts host) {
+      return host.get("skep").equals(version)
+          && (sha256.isEmpty() || host.get("package-sum").equals(sha256));
+    }
+
+    /** Returns the line of {@code packages.sh} that installs it. */
+    String installation() {
+      return "install_skep " + argument + " " + RemoteHost.quoted(sha256);
+    }
+
+    /** Returns its release. A version that this command does not know is a later one. */
+    Release release() {
+      return Release.named(version.replace('~', '-'))
+          .orElseGet(() -> new Release(version, Integer.MAX_VALUE));
+    }
+  }
+
+  /** Whether any of the options is given. */
+  public boolean isGiven() {
+    return !paths.isEmpty() || !source.isEmpty() || keyFile != null;
+  }
+
+  /** Reads what the options name, and fails if they are wrong. Needs no host. */
+  void load() {
+    if (!paths.isEmpty() && !source.isEmpty()) {
+      throw new CommandFailed("--package with --apt-source (expected: one of them)");
+    }
+    if (keyFile != null && source.isEmpty()) {
+      throw new CommandFailed("--apt-key: " + keyFile + " (expected: only with --apt-source)");
+    }
+    for (Path path : paths) {
+      PackageFile file = PackageFile.of(path);
+      if (files.put(file.arch(), file) != null) {
+        throw new CommandFailed("--package: two files for " + file.arch() + " (expected: one)");
+      }
+    }
+    if (!source.isEmpty()) {
+      key = Base64.getEncoder().encodeToString(readKey());
+    }
+  }
+
+  private byte[] readKey() {
+    if (!source.matches("https?://[\\w.:\\[\\]-]+(/[\\w.~%+/-]*)?")) {
+      throw new CommandFailed(
+          "--apt-source: " + PlainText.quoted(source) + " (expected: a URL such as https://apt.example.com)");
+    }
+    Path file = keyFile;
+    if (file == null && !source.startsWith("https:")) {
+      throw new CommandFailed(
+          "--apt-source: " + source + " (expected: https, or the repository's key by --apt-key)");
+    }
+    String url = source.replaceFirst("/*$", "/skep.gpg");
+    try (InputStream in = file == null ? download(url) : Files.newInputStream(file)) {
+      return in.readNBytes(MAX_KEY_BYTES);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new CommandFailed("cannot read the key " + (file == null ? url : file) + ": " + e);
+    }
+  }
+
+  private static InputStream download(String url) throws IOException {
+    URLConnection connection = URI.create(url).toURL().openConnection();
+    connection.setConnectTimeout(DOWNLOAD_TIMEOUT_MILLIS);
+    connection.setReadTimeout(DOWNLOAD_TIMEOUT_MILLIS);
+    return connection.getInputStream();
+  }
+
+  private boolean builds() {
+    return !isGiven() && checkout.isPresent();
+  }
+
+  private Optional<PackageFile> file(HostFacts host) {
+    String arch = host.get("arch");
+    if (builds() && !files.containsKey(arch)) {
+      checkout.orElseThrow().built(arch).ifPresent(file -> files.put(arch, file));
+    }
+    return Optional.ofNullable(files.get(arch));
+  }
+
+  /** Returns why a host can get no package; empty if it can. */
+  Optional<String> obstacle(HostFacts host) {
+    if (!paths.isEmpty()) {
+      return Optional.of(host.login() + ": no --package is for its architecture, " + host.get("arch"))
+          .filter(_ -> file(host).isEmpty());
+    }
+    return Optional.of(host.login() + ": apt knows no package skep; give --package or --apt-source")
+        .filter(_ -> !builds() && source.isEmpty() && !host.has("apt-candidate"));
+  }
+
+  /** Says what a host would get, for a plan. */
+  String describe(HostFacts host) {
+    return file(host)
+        .map(file -> "Skep " + file.version())
+        .orElse(
+            builds()
+                ? "Skep " + Release.CURRENT.version() + " from this checkout"
+                : "the newest Skep from " + (source.isEmpty() ? "apt" : source));
+  }
+
+  /** Whether a host is known to have the package, without a change to the host. */
+  boolean isInstalledOn(HostFacts host) {
+    return file(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
+  }
+
+  private static Prepared prepared(PackageFile file) {
+    return new Prepared(ON_HOST, file.version(), file.sha256());
+  }
+
+  /** Builds the packages that these hosts need, if they come from a checkout. */
+  void build(List<HostFacts> hosts, Consumer<String> say) {
+    for (HostFacts host : hosts) {
+      if (builds() && file(host).isEmpty()) {
+        say.accept("Building the package for " + host.get("arch") + ", which takes a few minutes");
+        files.put(host.get("arch"), checkout.orElseThrow().build(host.get("arch")));
+      }
+    }
+  }
+
+  /** Brings the package and all that it needs to a host, and installs nothing. */
+  Prepared prepare(RemoteHost host, HostFacts facts) {
+    PackageFile file = file(facts).orElse(null);
+    if (file == null) {
+      if (!source.isEmpty()) {
+        host.install(
+            "add_source " + RemoteHost.quoted(source),
+            new ByteArrayInputStream(Base64.getDecoder().decode(key)));
+      }
+      return new Prepared("skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");
+    }
+    if (host.install("! has_file " + file.sha256() + " || echo yes").isBlank()) {
+      try (InputStream content = Files.newInputStream(file.path())) {
+        host.install("receive_file " + file.sha256(), content);
+      } catch (IOException e) {
+        throw new CommandFailed("cannot read " + file.path() + ": " + CommandFailed.reason(e));
+      }
+    }
+    String found;
+    try {
+      found = host.install("prepare " + ON_HOST).strip();
+    } catch (CommandFailed failure) {
+      throw String.valueOf(failure.getMessage()).contains("libc6 (>=")
+          ? host.failure(
+              "the package needs a newer C library than %s has; build it with a JDK such as Temurin in JAVA_HOME"
+                  .formatted(facts.get("system")))
+          : failure;
+    }
+    if (!found.equals("skep " + file.version())) {
+      throw new CommandFailed(
+          "--package: %s has %s (expected: skep %s)".formatted(file.path(), found, file.version()));
+    }
+    return prepared(file);
+  }
+}

@@ -1,0 +1,82 @@
+package io.skep.cli.hosts;
+
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.compose.ComposeOptions;
+import io.skep.cli.deploy.DeployCommand;
+import io.skep.files.Directories;
+import io.skep.compose.FileFormat;
+import java.nio.file.Files;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.skep.model.display.PlainText;
+import java.io.PrintWriter;
+import io.skep.model.spec.ServiceSpec;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** The stack {@code https}: the recipe in {@code deploy/example/https}, with an e-mail address. */
+final class ProxyStack implements AutoCloseable {
+  static final String NAME = "https";
+
+  private final Path folder;
+  private final Path file;
+
+  /** Writes the stack's file, and fails unless this machine has a tool that reads it. */
+  ProxyStack(String email) {
+    if (!email.matches("[\\w.+%=-]{1,64}@[A-Za-z0-9.-]{1,253}\\.[A-Za-z0-9-]{2,}")) {
+      throw new CommandFailed(
+          "--email: " + PlainText.quoted(email) + " (expected: an address such as you@example.com)");
+    }
+    try {
+      folder = Files.createTempDirectory("skep");
+      file =
+          Files.writeString(
+              folder.resolve("compose.yaml"),
+              RemoteHost.resource("compose.yaml").replaceFirst("\\$\\{ACME_EMAIL[^}]*}", email));
+    } catch (IOException e) {
+      throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
+    }
+    try {
+      var _ =
+          CommandLine.populateCommand(new ComposeOptions(), "-c", file.toString())
+              .read(NAME, () -> Optional.of(FileFormat.STACK), _ -> {});
+    } catch (CommandFailed failure) {
+      close();
+      throw failure;
+    }
+  }
+
+  /** Returns the service outside of this stack that publishes port 443; empty if there is none. */
+  static Optional<String> otherProxy(JsonNode services) {
+    return services
+        .valueStream()
+        .map(service -> service.path("Spec"))
+        .filter(spec -> spec.at("/EndpointSpec/Ports").findValuesAsText("PublishedPort").contains("443"))
+        .filter(spec -> !spec.path("Labels").path(ServiceSpec.STACK_LABEL).asText().equals(NAME))
+        .map(spec -> spec.path("Name").asText())
+        .findFirst();
+  }
+
+  /** Runs {@code skep deploy} with further options, and returns its exit code. */
+  int deploy(PrintWriter out, List<String> options) {
+    return Subcommand.run(
+        new DeployCommand(),
+        out,
+        Stream.concat(
+                options.stream(),
+                Stream.of("-c", file.toString(), "--read-as", "stack", "-m", "skep setup", NAME))
+            .toList());
+  }
+
+  @Override
+  public void close() {
+    try {
+      Directories.delete(folder);
+    } catch (IOException _) {
+      // What remains is a folder among the temporary files.
+    }
+  }
+}

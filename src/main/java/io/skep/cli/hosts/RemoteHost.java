@@ -1,0 +1,173 @@
+package io.skep.cli.hosts;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import java.time.Duration;
+import io.skep.cli.client.Endpoint;
+import java.util.function.Function;
+import io.skep.hosts.HostFacts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Objects;
+import java.util.Optional;
+import io.skep.cli.tunnel.RootShell;
+import io.skep.cli.tunnel.SshAddress;
+import io.skep.cli.output.Terminal;
+import java.io.UncheckedIOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.Console;
+
+/** A host on which this command is root: its scripts, and the API of its daemon. Thread-safe. */
+final class RemoteHost implements AutoCloseable {
+  private static final Duration DAEMON_TIMEOUT = Duration.ofMinutes(10);
+
+  private final SshAddress address;
+  private final RootShell shell;
+
+  RemoteHost(SshAddress address) {
+    this.address = address;
+    try {
+      this.shell = new RootShell(address, System.getenv());
+    } catch (IOException e) {
+      throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
+    }
+  }
+
+  SshAddress address() {
+    return address;
+  }
+
+  String login() {
+    return address.login();
+  }
+
+  RootShell shell() {
+    return shell;
+  }
+
+  /** Logs in unless that is done. Questions of ssh and sudo appear on the terminal. */
+  void open() {
+    try {
+      shell.open(this::askPassword);
+    } catch (IOException e) {
+      String words = String.valueOf(e.getMessage());
+      boolean isUnknown = words.contains("Host key verification failed") && !words.contains("CHANGED");
+      throw failure(words + (isUnknown ? " Log in once with ssh, and check the key that it shows." : ""));
+    }
+  }
+
+  private Optional<String> askPassword() {
+    return Optional.ofNullable(Terminal.isAttached() ? System.console() : null)
+        .map((Console console) -> console.readPassword("Password for sudo on %s: ", login()))
+        .map(String::valueOf);
+  }
+
+  CommandFailed failure(String words) {
+    return new CommandFailed(login() + ": " + words);
+  }
+
+  static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns the text of a file beside this class. */
+  static String resource(String name) {
+    try (InputStream in = Objects.requireNonNull(RemoteHost.class.getResourceAsStream(name), name)) {
+      return new String(in.readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Runs a script as root, and returns its output; fails unless it exits with 0. */
+  String run(String script) {
+    return run(script, InputStream.nullInputStream());
+  }
+
+  String run(String script, InputStream input) {
+    try {
+      RootShell.Result result = shell.run(script, input);
+      if (result.exit() != 0) {
+        throw failure(result.err());
+      }
+      return result.out();
+    } catch (IOException e) {
+      throw failure(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Runs a line that calls the functions of {@code packages.sh}. */
+  String install(String line) {
+    return install(line, InputStream.nullInputStream());
+  }
+
+  String install(String line, InputStream input) {
+    return run(resource("packages.sh") + line + "\n", input);
+  }
+
+  /** Returns what the host has now. Changes nothing. */
+  HostFacts inspect() {
+    HostFacts facts = HostFacts.parse(login(), run(resource("inspect.sh")));
+    long offset = facts.number("time") - Instant.now().getEpochSecond();
+    facts =
+        facts
+            .with(HostFacts.CLOCK_OFFSET, String.valueOf(offset))
+            .with(HostFacts.SSH_ADDRESS, shell.serverAddress());
+    if (!facts.has("skep")) {
+      return facts;
+    }
+    // The join of an interrupted run may still be in progress.
+    var _ =
+        Waiting.until(
+            Duration.ofMinutes(2), () -> state().equals("pending") ? "it is joining" : "");
+    JsonNode swarm = info();
+    return facts
+        .with(HostFacts.NODE_STATE, swarm.path("LocalNodeState").asText())
+        .with(HostFacts.NODE, swarm.path("NodeID").asText());
+  }
+
+  /** Returns the part of {@code /info} about the swarm; a missing node if nothing answers. */
+  JsonNode info() {
+    try {
+      return ask(api -> api.get("/info")).path("Swarm");
+    } catch (CommandFailed _) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  String state() {
+    return info().path("LocalNodeState").asText();
+  }
+
+  /** Waits until the daemon answers, and has read what it has stored. */
+  void awaitDaemon() {
+    Waiting.require(
+        DAEMON_TIMEOUT,
+        () -> state().matches("|pending") ? login() + ": Skep does not answer; see journalctl -u skep there" : "");
+  }
+
+  /** Returns the address at which another command of this process reaches the daemon as root. */
+  String socket() {
+    return "unix://" + shell.socket();
+  }
+
+  /** Sends requests to the daemon. A failure keeps its status, and names this host. */
+  <T> T ask(Function<ApiClient, T> requests) {
+    try (ApiClient api = ApiClient.at(Endpoint.at(socket(), Map.of()))) {
+      return requests.apply(api);
+    } catch (CommandFailed failure) {
+      throw new CommandFailed(
+          login() + ": " + (failure.status() == 0 ? "Skep does not answer" : failure.getMessage()),
+          failure.status());
+    }
+  }
+
+  @Override
+  public void close() {
+    shell.close();
+  }
+}

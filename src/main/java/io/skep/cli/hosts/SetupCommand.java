@@ -1,0 +1,212 @@
+package io.skep.cli.hosts;
+
+import io.skep.cli.client.ApiClientOptions;
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import io.skep.cli.client.CommandFailed;
+import picocli.CommandLine.Model.CommandSpec;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.client.DockerConfig;
+import io.skep.hosts.IpAddress;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import picocli.CommandLine.Mixin;
+import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine.Parameters;
+import io.skep.model.json.PlainJson;
+import io.skep.model.display.PlainText;
+import java.io.PrintWriter;
+import io.skep.cli.client.ProjectContext;
+import io.skep.hosts.SetupPlan;
+import picocli.CommandLine.Spec;
+import io.skep.cli.tunnel.SshAddress;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import io.skep.cli.client.SwarmContext;
+import io.skep.cli.consent.Consent.InScript;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code skep setup}. */
+@Command(
+    name = "setup",
+    description = {
+      "Make a swarm of Debian hosts over SSH, or add hosts to one, and create its Docker context.",
+      "It checks the hosts and shows a plan first. After an interruption, run it again.",
+      "--context names the context (default: the only one that this command has made, else prod)."
+    })
+public final class SetupCommand implements Callable<Integer> {
+  private static final String USUAL_CONTEXT = "prod";
+
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Mixin private final Consent consent = new Consent();
+  @Mixin private final PackageOptions packages = new PackageOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "USER@HOST",
+      description = "a login of root or of a user with sudo, with :PORT if that is not 22")
+  List<String> logins = new ArrayList<>();
+
+  @Option(
+      names = "--email",
+      paramLabel = "ADDRESS",
+      description = "install the proxy for HTTPS, with this address for Let's Encrypt")
+  @Nullable String email;
+
+  @Option(
+      names = "--managers",
+      paramLabel = "N",
+      description = "how many managers the swarm should have (default: 3 if it has three hosts, else 1)")
+  @Nullable Integer managers;
+
+  @Option(
+      names = "--subnet",
+      paramLabel = "CIDR",
+      description = "the network in which the hosts reach each other (default: a private one if they share one)")
+  String subnet = "";
+
+  @Override
+  public Integer call() {
+    List<SshAddress> named = named();
+    packages.load();
+    DockerConfig config = DockerConfig.of(System.getenv());
+    try (ProxyStack proxy = email == null ? null : new ProxyStack(email)) {
+      Optional<SwarmContext> known = ContextChoice.existing(options, config, named);
+      if (named.isEmpty() && known.isEmpty()) {
+        if (proxy == null) {
+          throw new CommandFailed("no host is named (expected: USER@HOST..., or --email for the proxy alone)");
+        }
+        return proxy.deploy(spec.commandLine().getOut(), passedOn());
+      }
+      String context =
+          known.map(SwarmContext::name).or(() -> ContextChoice.wanted(options)).orElse(USUAL_CONTEXT);
+      requireFree(config, context, known.isPresent(), named);
+      try (SetupSurvey survey = new SetupSurvey(context, known.orElse(null))) {
+        survey.run(named);
+        return setUp(survey, context, proxy);
+      }
+    }
+  }
+
+  private List<SshAddress> named() {
+    if (logins.size() > SetupPlan.MAX_HOSTS) {
+      throw new CommandFailed("hosts: %d (expected: <= %d at once)".formatted(logins.size(), SetupPlan.MAX_HOSTS));
+    }
+    if (managers != null && (managers < 1 || managers > SetupPlan.MAX_MANAGERS || managers % 2 == 0)) {
+      throw new CommandFailed("--managers: " + managers + " (expected: 1, 3, 5 or 7)");
+    }
+    if (!subnet.isEmpty() && !IpAddress.isSubnet(subnet)) {
+      throw new CommandFailed("--subnet: " + PlainText.quoted(subnet) + " (expected: one such as 10.0.0.0/24)");
+    }
+    if (!logins.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--host")) {
+      throw new CommandFailed("--host with hosts (expected: --context, to name their swarm)");
+    }
+    return logins.stream()
+        .map(
+            login ->
+                SshAddress.parseLogin(login)
+                    .orElseThrow(
+                        () ->
+                            new CommandFailed(
+                                "host: %s (expected: [USER@]HOST[:PORT])"
+                                    .formatted(PlainText.quoted(login.replaceFirst("^([^/:@\\[]*):.*@", "$1:PASSWORD@"))))))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the options for {@code skep deploy} if that is all there is to do. */
+  private List<String> passedOn() {
+    List<String> passed = new ArrayList<>();
+    for (String name : List.of("--host", "--context")) {
+      Optional.ofNullable(spec.findOption(name).<String>getValue())
+          .ifPresent(value -> passed.addAll(List.of(name, value)));
+    }
+    Stream.of("--yes", "--dry-run", "--json")
+        .filter(spec.commandLine().getParseResult()::hasMatchedOption)
+        .forEach(passed::add);
+    return passed;
+  }
+
+  /** An ordinary context is taken over only if it leads to one of the hosts. */
+  private static void requireFree(DockerConfig config, String context, boolean isOwn, List<SshAddress> named) {
+    if (!SwarmContext.isName(context)) {
+      throw new CommandFailed(
+          "context: " + PlainText.quoted(context) + " (expected: two or more letters, digits and _.+-)");
+    }
+    if (!isOwn
+        && config.hasContext(context)
+        && SshAddress.parse(config.address(context)).filter(named::contains).isEmpty()) {
+      throw new CommandFailed(
+          "the context %s leads to %s (expected: that host among the arguments, or another name by --context)"
+              .formatted(context, config.address(context)));
+    }
+  }
+
+  private int setUp(SetupSurvey survey, String context, @Nullable ProxyStack proxy) {
+    PrintWriter text = consent.text();
+    JsonNode services =
+        survey.managers().map(it -> it.get("/services")).orElse(MissingNode.getInstance());
+    Supplier<SetupPlan.Request> request =
+        () ->
+            new SetupPlan.Request(
+                survey.facts(),
+                Objects.requireNonNullElse(managers, 0),
+                subnet,
+                proxy != null || services.findValuesAsText("PublishedPort").contains("443"));
+    survey.probe(request.get().addresses(survey.swarm()));
+    SetupPlan plan = SetupPlan.of(request.get(), survey.swarm());
+    List<String> refusals = new ArrayList<>(plan.refusals());
+    request.get().newcomers(survey.swarm()).stream()
+        .filter(host -> !host.has("skep") && plan.refusals().isEmpty())
+        .forEach(host -> packages.obstacle(host).ifPresent(refusals::add));
+    ProxyStack.otherProxy(services)
+        .filter(_ -> proxy != null)
+        .ifPresent(name -> refusals.add("--email: the service " + name + " has port 443; remove it first"));
+    survey.notes().forEach(text::println);
+    if (!refusals.isEmpty()) {
+      refusals.subList(0, refusals.size() - 1).forEach(spec.commandLine().getErr()::println);
+      throw new CommandFailed(refusals.getLast() + ". Nothing was changed.");
+    }
+    SetupText words = new SetupText(plan, survey.swarm() == null, proxy != null, packages);
+    words.print(text, context);
+    ObjectNode json = PlainJson.MAPPER.createObjectNode().put("context", context).put("dryRun", consent.dryRun);
+    for (SetupPlan.Step step : plan.steps()) {
+      json.withArrayProperty("hosts")
+          .addObject()
+          .put("login", step.host().login())
+          .put("name", step.host().hostname())
+          .put("address", step.address())
+          .put("steps", words.steps(step));
+    }
+    if (!consent.isGiven("Go on?", InScript.ASKS_OR_FAILS)) {
+      options.print(spec, json, _ -> {});
+      return 0;
+    }
+    try {
+      SetupRun run = new SetupRun(plan, survey, packages, context, text);
+      Managers swarm = run.run();
+      run.checkNetwork(swarm);
+      if (proxy != null) {
+        if (proxy.deploy(text, List.of("--host", swarm.current().socket(), "--yes")) != 0) {
+          throw new CommandFailed("the proxy could not be deployed");
+        }
+        run.checkNetwork(swarm); // The proxy's copies of its certificates travel encrypted.
+      }
+    } catch (CommandFailed failure) {
+      throw new CommandFailed(failure.getMessage() + ". Mend that, and run this command again to go on.");
+    }
+    options.print(
+        spec,
+        json,
+        out ->
+            out.printf(
+                "The swarm is ready. Commands reach it with --context %s, or with \"%s: %1$s\" in compose.yaml.%n",
+                context, ProjectContext.KEY));
+    return 0;
+  }
+}

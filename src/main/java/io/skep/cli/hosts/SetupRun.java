@@ -1,0 +1,305 @@
+package io.skep.cli.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.DockerConfig;
+import io.skep.cli.client.SwarmContext;
+import io.skep.cli.output.Table;
+import io.skep.hosts.HostFacts;
+import io.skep.hosts.IpAddress;
+import io.skep.hosts.ListedNode;
+import io.skep.hosts.SetupPlan;
+import io.skep.hosts.SetupPlan.Entry;
+import io.skep.hosts.SetupPlan.Step;
+import io.skep.model.Feature;
+import io.skep.model.json.PlainJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Carries out a {@link SetupPlan}. Each step can be repeated. */
+final class SetupRun {
+  private static final int CONTROL_PORT = 2377;
+  private static final Duration NODE_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(45);
+
+  private final SetupPlan plan;
+  private final SetupSurvey survey;
+  private final PackageOptions packages;
+  private final String context;
+  private final PrintWriter out;
+
+  /** The ID of each host's node, once it has one. */
+  private final Map<RemoteHost, String> members = new LinkedHashMap<>();
+
+  SetupRun(
+      SetupPlan plan,
+      SetupSurvey survey,
+      PackageOptions packages,
+      String context,
+      PrintWriter out) {
+    this.plan = plan;
+    this.survey = survey;
+    this.packages = packages;
+    this.context = context;
+    this.out = out;
+  }
+
+  private synchronized void say(String line) {
+    out.println(line);
+    out.flush();
+  }
+
+  private List<Step> steps(Entry... entries) {
+    return plan.steps().stream().filter(step -> List.of(entries).contains(step.entry())).toList();
+  }
+
+  /** Forms the swarm, and returns its API. */
+  Managers run() {
+    install();
+    steps(Entry.IS_MEMBER)
+        .forEach(step -> members.put(survey.host(step.host()), step.host().get(HostFacts.NODE)));
+    Managers managers = survey.managers().orElseGet(this::create);
+    saveContext(managers);
+    plan.steps().stream()
+        .flatMap(step -> Stream.ofNullable(step.replaces()))
+        .forEach(managers::remove);
+    JsonNode tokens = managers.get("/swarm").path("JoinTokens");
+    List<String> addresses =
+        managers.get("/nodes").findValues("ManagerStatus").stream()
+            .filter(status -> status.path("Reachability").asText().equals("reachable"))
+            .map(status -> status.path("Addr").asText())
+            .toList();
+    // Raft takes one new member at a time.
+    for (Step step : steps(Entry.JOINS_AS_MANAGER)) {
+      members.put(survey.host(step.host()), join(step, addresses, tokens.path("Manager").asText()));
+      awaitNodes(managers);
+      saveContext(managers);
+    }
+    List<Step> workers = steps(Entry.JOINS_AS_WORKER);
+    List<String> ids =
+        Waiting.sideBySide(workers, step -> join(step, addresses, tokens.path("Worker").asText()));
+    IntStream.range(0, ids.size())
+        .forEach(i -> members.put(survey.host(workers.get(i).host()), ids.get(i)));
+    for (ListedNode node : plan.promotions()) {
+      managers.update(node.id(), spec -> spec.put("Role", "manager"));
+      awaitNodes(managers);
+      say(node.name() + ": is a manager now");
+    }
+    awaitNodes(managers);
+    saveContext(managers);
+    SetupPlan.Swarm before = survey.swarm();
+    if (before == null || before.isOwn()) {
+      enableBackups(managers);
+    }
+    return managers;
+  }
+
+  /** No host installs anything until all have what they need. */
+  private void install() {
+    List<Step> newcomers = steps(Entry.CREATES, Entry.JOINS_AS_MANAGER, Entry.JOINS_AS_WORKER);
+    List<HostFacts> lacking =
+        newcomers.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
+    packages.build(lacking, this::say);
+    if (!lacking.isEmpty()) {
+      say("Bringing the package to the hosts");
+    }
+    List<PackageOptions.Prepared> prepared =
+        Waiting.sideBySide(lacking, host -> packages.prepare(survey.host(host), host));
+    Stream.concat(
+            prepared.stream(),
+            newcomers.stream()
+                .filter(step -> step.host().has("skep"))
+                .map(step -> new PackageOptions.Prepared("", step.host().get("skep"), "")))
+        .filter(
+            each -> !each.release().supports(Feature.DEFAULT_ENCRYPTION) && survey.swarm() == null)
+        .findFirst()
+        .ifPresent(this::withoutDefaults);
+    SetupPlan.Swarm swarm = survey.swarm();
+    var _ =
+        Waiting.sideBySide(
+            plan.steps(),
+            step -> {
+              RemoteHost host = survey.host(step.host());
+              if (newcomers.contains(step)) {
+                int index = lacking.indexOf(step.host());
+                host.install(
+                    String.join(
+                        "; ",
+                        index < 0 ? "update_lists" : "true",
+                        "install_engine",
+                        index < 0 ? "true" : prepared.get(index).installation(),
+                        "install_wireguard",
+                        swarm == null || swarm.isOwn() ? "enable_image_cleanup" : "true",
+                        "start_daemon"));
+                host.awaitDaemon();
+                say(step.host().hostname() + ": Docker and Skep are running");
+              }
+              String user = host.shell().user();
+              return host.run(
+                  "skep context --host unix:///run/skep/skep.sock --user "
+                      + RemoteHost.quoted(user)
+                      + " >&2");
+            });
+  }
+
+  private void withoutDefaults(PackageOptions.Prepared old) {
+    if (plan.encrypts()) {
+      throw new CommandFailed(
+          "Skep %s cannot encrypt networks by default (expected for public addresses: 0.5.0 or later)"
+              .formatted(old.version()));
+    }
+    say(
+        "warning: with Skep %s, tasks wait for their data only five minutes, until you upgrade"
+            .formatted(old.version()));
+  }
+
+  private static ObjectNode addressed(Step step) {
+    IpAddress address = new IpAddress(step.address());
+    return PlainJson.MAPPER
+        .createObjectNode()
+        .put(
+            "ListenAddr", new IpAddress(address.isIpv6() ? "::" : "0.0.0.0").withPort(CONTROL_PORT))
+        .put("AdvertiseAddr", address.withPort(CONTROL_PORT));
+  }
+
+  private Managers create() {
+    Step step = steps(Entry.CREATES).getFirst();
+    RemoteHost host = survey.host(step.host());
+    ObjectNode request = addressed(step);
+    plan.swarmLabels().forEach(request.withObject("/Spec/Labels")::put);
+    members.put(host, host.ask(api -> api.post("/swarm/init", request)).asText());
+    say(step.host().hostname() + ": has created the swarm");
+    return new Managers(List.of(host));
+  }
+
+  /** Returns the ID of the new node. */
+  private String join(Step step, List<String> managers, String token) {
+    RemoteHost host = survey.host(step.host());
+    ObjectNode request = addressed(step).put("JoinToken", token);
+    managers.forEach(request.putArray("RemoteAddrs")::add);
+    try {
+      var _ = host.ask(api -> api.post("/swarm/join", request));
+    } catch (CommandFailed failure) {
+      // A join that takes long goes on after its request has ended.
+      var _ = Waiting.until(NODE_TIMEOUT, () -> host.state().equals("pending") ? "pending" : "");
+      if (!host.state().equals("active")) {
+        throw new CommandFailed(
+            failure.getMessage() + "; it must reach " + String.join(" or ", managers));
+      }
+    }
+    say(
+        step.host().hostname()
+            + ": has joined as a "
+            + (step.entry() == Entry.JOINS_AS_WORKER ? "worker" : "manager"));
+    return host.info().path("NodeID").asText();
+  }
+
+  private void awaitNodes(Managers managers) {
+    Set<String> changed =
+        Stream.concat(
+                members.entrySet().stream()
+                    .filter(each -> !survey.facts(each.getKey()).has(HostFacts.NODE))
+                    .map(Map.Entry::getValue),
+                plan.promotions().stream().map(ListedNode::id))
+            .collect(Collectors.toSet());
+    Waiting.require(
+        NODE_TIMEOUT,
+        () ->
+            managers.nodes().stream()
+                .filter(node -> changed.contains(node.id()) && !node.isUp())
+                .map(
+                    node ->
+                        node.state().equals("ready")
+                            ? node.name()
+                                + " is no reachable manager; the managers need port 2378/tcp of each other"
+                            : node.name() + " is not ready; see skep doctor there")
+                .findFirst()
+                .orElse(""));
+  }
+
+  /** Keeps the hosts of the context whose nodes still exist, with reachable managers first. */
+  private void saveContext(Managers managers) {
+    Map<String, ListedNode> nodes =
+        managers.nodes().stream().collect(Collectors.toMap(ListedNode::id, node -> node));
+    Map<String, SwarmContext.Host> hosts = new LinkedHashMap<>();
+    survey.others().forEach(host -> hosts.put(host.node(), host));
+    members.forEach((host, id) -> hosts.put(id, new SwarmContext.Host(host.address(), id)));
+    List<SwarmContext.Host> kept =
+        hosts.values().stream()
+            .filter(host -> nodes.containsKey(host.node()))
+            .sorted(
+                Comparator.comparing(
+                    host -> !Objects.requireNonNull(nodes.get(host.node())).isReachable()))
+            .toList();
+    try {
+      new SwarmContext(context, managers.get("/swarm").path("ID").asText(), kept)
+          .save(DockerConfig.of(System.getenv()));
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "cannot save the context " + context + ": " + CommandFailed.reason(e));
+    }
+  }
+
+  private void enableBackups(Managers managers) {
+    Set<String> ids =
+        managers.nodes().stream()
+            .filter(ListedNode::isReachable)
+            .map(ListedNode::id)
+            .collect(Collectors.toSet());
+    Map<RemoteHost, HostFacts> hosts = new LinkedHashMap<>();
+    members.forEach(
+        (host, id) -> {
+          if (ids.contains(id)) {
+            hosts.put(host, survey.facts(host));
+          }
+        });
+    new SwarmBackups(context, this::say).enable(hosts);
+  }
+
+  /**
+   * Fails if the check finds a fault, or cannot check a host of this run. New nodes need a moment.
+   */
+  void checkNetwork(Managers managers) {
+    Set<String> down =
+        managers.nodes().stream()
+            .filter(ListedNode::isDown)
+            .map(ListedNode::name)
+            .collect(Collectors.toSet());
+    ArrayNode faults = PlainJson.MAPPER.createArrayNode();
+    String problem =
+        Waiting.until(
+            NETWORK_TIMEOUT,
+            () -> {
+              JsonNode check = managers.get("/skep/v1/networks/check");
+              faults.removeAll();
+              Stream.concat(
+                      check.path("faults").valueStream(), check.path("unchecked").valueStream())
+                  .filter(
+                      it ->
+                          !down.contains(it.path("from").asText())
+                              && !down.contains(it.path("to").asText()))
+                  .forEach(faults::add);
+              return faults.isEmpty() ? "" : "the network check has failed";
+            });
+    if (!problem.isEmpty()) {
+      Table.of(faults, "from", "to", "problem", "remedy").print(out);
+      out.flush();
+      throw new CommandFailed(problem);
+    }
+    say(
+        "The network check has found no fault"
+            + (down.isEmpty() ? "" : " between the nodes that are up"));
+  }
+}

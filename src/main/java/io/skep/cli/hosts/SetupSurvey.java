@@ -1,0 +1,180 @@
+package io.skep.cli.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.SwarmContext;
+import io.skep.cli.tunnel.SshAddress;
+import io.skep.hosts.AddressChoice;
+import io.skep.hosts.HostFacts;
+import io.skep.hosts.IpAddress;
+import io.skep.hosts.ListedNode;
+import io.skep.hosts.SetupPlan.Swarm;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Logs in to the hosts of {@code skep setup}, and finds what they and their swarm have. */
+final class SetupSurvey implements AutoCloseable {
+  private static final int MAX_PROBED_ADDRESSES = 4;
+
+  private final String context;
+  private final @Nullable SwarmContext known;
+  private final List<RemoteHost> all = new ArrayList<>();
+
+  /** The hosts that have answered, those of the context first. */
+  private final Map<RemoteHost, HostFacts> found = new LinkedHashMap<>();
+
+  private final List<String> notes = new ArrayList<>();
+  private @Nullable Swarm swarm;
+  private @Nullable Managers managers;
+
+  SetupSurvey(String context, @Nullable SwarmContext known) {
+    this.context = context;
+    this.known = known;
+  }
+
+  /** Each named host must answer. Those that only the context knows are left out if they do not. */
+  void run(List<SshAddress> named) {
+    List<SshAddress> earlier =
+        known == null ? List.of() : known.hosts().stream().map(SwarmContext.Host::address).toList();
+    List<RemoteHost> reached = new ArrayList<>();
+    // One after the other, as ssh and sudo may ask questions.
+    for (SshAddress address : Stream.concat(earlier.stream(), named.stream()).distinct().toList()) {
+      RemoteHost host = new RemoteHost(address);
+      all.add(host);
+      try {
+        host.open();
+        reached.add(host);
+      } catch (CommandFailed failure) {
+        if (named.contains(address)) {
+          throw failure;
+        }
+        notes.add("Left out: " + failure.getMessage());
+      }
+    }
+    List<HostFacts> facts = Waiting.sideBySide(reached, RemoteHost::inspect);
+    IntStream.range(0, reached.size()).forEach(i -> found.put(reached.get(i), facts.get(i)));
+    findSwarm();
+    Swarm present = swarm;
+    if (known != null && (present == null || !present.id().equals(known.swarm()))) {
+      boolean isRebuilt =
+          present == null
+              ? reached.size() == all.size()
+              : named.stream().anyMatch(earlier::contains);
+      if (!isRebuilt || named.stream().noneMatch(earlier::contains)) {
+        throw new CommandFailed(
+            ("no manager of the context %s answers. Name one, give a new swarm another --context,"
+                    + " or run docker context rm %1$s if that swarm is gone. %s")
+                .formatted(context, String.join(" ", notes))
+                .strip());
+      }
+    }
+    // A host that has left the swarm joins only if it is named, and a new login replaces the old.
+    Set<String> boots =
+        found.entrySet().stream()
+            .filter(each -> named.contains(each.getKey().address()))
+            .map(each -> each.getValue().get("boot"))
+            .collect(Collectors.toSet());
+    found
+        .entrySet()
+        .removeIf(
+            each ->
+                !named.contains(each.getKey().address())
+                    && (boots.contains(each.getValue().get("boot"))
+                        || present == null
+                        || present.node(each.getValue().get(HostFacts.NODE)).isEmpty()));
+  }
+
+  private void findSwarm() {
+    for (RemoteHost host : found.keySet()) {
+      if (!facts(host).get(HostFacts.NODE_STATE).equals("active")
+          || !host.info().path("ControlAvailable").asBoolean()) {
+        continue;
+      }
+      try {
+        JsonNode cluster = host.ask(api -> api.get("/swarm"));
+        Map<String, String> labels = new HashMap<>();
+        cluster.at("/Spec/Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+        List<ListedNode> nodes =
+            host.ask(api -> api.get("/nodes")).valueStream().map(ListedNode::of).toList();
+        swarm = new Swarm(cluster.path("ID").asText(), labels, nodes);
+        managers = new Managers(List.of(host));
+        return;
+      } catch (CommandFailed failure) {
+        notes.add(failure.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Has another host look for each new one at its private addresses, by the key of its SSH server.
+   */
+  void probe(AddressChoice choice) {
+    List<RemoteHost> hosts = List.copyOf(found.keySet());
+    for (RemoteHost host : hosts) {
+      HostFacts before = facts(host);
+      RemoteHost prober =
+          managers != null
+              ? managers.current()
+              : hosts.get((hosts.indexOf(host) + 1) % hosts.size());
+      List<IpAddress> addresses =
+          choice.hosts().contains(before) ? choice.toProbe(before) : List.of();
+      for (IpAddress address : addresses.stream().limit(MAX_PROBED_ADDRESSES).toList()) {
+        String keys =
+            prober.run(
+                "ssh-keyscan -T 3 -t ed25519,ecdsa -p %d %s 2>/dev/null; true"
+                    .formatted(host.shell().serverPort(), address));
+        if (before.all("host-key").stream().anyMatch(keys::contains)) {
+          found.put(host, facts(host).with(HostFacts.REACHED_AT, address.text()));
+        }
+      }
+    }
+  }
+
+  HostFacts facts(RemoteHost host) {
+    return Objects.requireNonNull(found.get(host));
+  }
+
+  List<HostFacts> facts() {
+    return List.copyOf(found.values());
+  }
+
+  RemoteHost host(HostFacts facts) {
+    return found.keySet().stream()
+        .filter(it -> it.login().equals(facts.login()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the swarm that the hosts have; null if they have none. */
+  @Nullable Swarm swarm() {
+    return swarm;
+  }
+
+  Optional<Managers> managers() {
+    return Optional.ofNullable(managers);
+  }
+
+  /** Returns the hosts of the context that were not examined, and so stay in it as they are. */
+  List<SwarmContext.Host> others() {
+    return known == null ? List.of() : known.hosts();
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+
+  @Override
+  public void close() {
+    all.forEach(RemoteHost::close);
+  }
+}

@@ -1,0 +1,92 @@
+package io.skep.cli.hosts;
+
+import io.skep.files.AtomicFile;
+import io.skep.cli.client.CommandFailed;
+import java.util.function.Consumer;
+import java.nio.file.Files;
+import io.skep.hosts.HostFacts;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import io.skep.model.json.PlainJson;
+import java.util.stream.Stream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Has managers back up their swarm, for a key that only this machine keeps. */
+record SwarmBackups(String context, Consumer<String> say) {
+  private static final String DIRECTORY = "/var/backups/skep";
+
+  /** Returns the directory of this user for the keys of backups. */
+  static Path keyDirectory() {
+    Map<String, String> environment = System.getenv();
+    String named = environment.getOrDefault("XDG_CONFIG_HOME", "");
+    String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+    return (named.isEmpty() ? Path.of(home, ".config") : Path.of(named)).resolve("skep");
+  }
+
+  /** Makes a backup on a manager for a new key, stores that key, and returns its public half. */
+  private String withNewKey(RemoteHost manager) {
+    String script =
+        "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s";
+    try {
+      JsonNode made = PlainJson.MAPPER.readTree(manager.run(script.formatted(DIRECTORY)));
+      String recipient = made.path("recipient").asText();
+      if (!recipient.matches("age1[0-9a-z]{20,}") || made.path("key").asText().isEmpty()) {
+        throw manager.failure("skep backup has printed no key");
+      }
+      Path file = keyDirectory().resolve(context + "-" + recipient.substring(4, 12) + ".key");
+      Files.createDirectories(keyDirectory());
+      String text = "# public key: " + recipient + "\n" + made.path("key").asText() + "\n";
+      AtomicFile.replace(file, text.getBytes(UTF_8), AtomicFile.PRIVATE);
+      say.accept("The swarm's backups in " + DIRECTORY + " open only with " + file + ". Keep a copy of it.");
+      return recipient;
+    } catch (JsonProcessingException e) {
+      throw manager.failure("skep backup has printed no JSON");
+    } catch (IOException e) {
+      throw new CommandFailed("cannot store the key of the backups: " + CommandFailed.reason(e));
+    }
+  }
+
+  /** Starts the daily backups on the managers that make none, for the keys of those that do. */
+  void enable(Map<RemoteHost, HostFacts> managers) {
+    List<RemoteHost> lacking =
+        managers.keySet().stream().filter(host -> recipients(managers.get(host)).findAny().isEmpty()).toList();
+    if (lacking.isEmpty()) {
+      return;
+    }
+    List<String> known = managers.values().stream().flatMap(SwarmBackups::recipients).distinct().toList();
+    String keys = known.isEmpty() ? withNewKey(lacking.getFirst()) : String.join(" ", known);
+    String script =
+        """
+        set -e
+        printf '%%s\\n' %s >/etc/skep/backup-recipients
+        systemctl --quiet enable --now skep-backup.timer
+        systemctl start skep-backup.service || {
+          journalctl -u skep-backup -n 5 -o cat --no-pager >&2
+          rm /etc/skep/backup-recipients
+          exit 1
+        }
+        """;
+    lacking.forEach(host -> host.run(script.formatted(keys)));
+  }
+
+  private static Stream<String> recipients(@Nullable HostFacts host) {
+    return Stream.ofNullable(host)
+        .flatMap(facts -> Stream.of(facts.get("backup-recipients").split(" ")))
+        .filter(key -> key.matches("age1[0-9a-z]+"));
+  }
+
+  /** Makes a backup now: by a manager's daily unit if it has one, else for a new key. */
+  void makeOne(RemoteHost manager) {
+    if (manager.run("! test -s /etc/skep/backup-recipients || echo yes").isBlank()) {
+      var _ = withNewKey(manager);
+    } else {
+      manager.run("systemctl start skep-backup.service");
+    }
+    say.accept("The swarm is backed up on " + manager.login());
+  }
+}

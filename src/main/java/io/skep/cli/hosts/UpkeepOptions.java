@@ -1,0 +1,39 @@
+package io.skep.cli.hosts;
+
+import java.util.ArrayList;
+import io.skep.cli.client.CommandFailed;
+import java.time.Duration;
+import io.skep.model.spec.GoDuration;
+import java.util.List;
+import io.skep.model.display.PlainText;
+import picocli.CommandLine.Option;
+
+/** The options of a command that works on the nodes in turn. */
+public final class UpkeepOptions {
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "how long to wait for each of a drain, a host and the services (default: 10m)")
+  private String timeout = "10m";
+
+  @Option(
+      names = "--ignore",
+      paramLabel = "SERVICE",
+      description = "do not wait until this service is back; may be repeated")
+  private List<String> ignored = new ArrayList<>();
+
+  Duration timeout() {
+    return GoDuration.parse(timeout)
+        .filter(time -> time.isPositive() && time.compareTo(MAX_TIMEOUT) <= 0)
+        .orElseThrow(
+            () ->
+                new CommandFailed(
+                    "--timeout: " + PlainText.quoted(timeout) + " (expected: a duration such as 90s or 20m, up to 24h)"));
+  }
+
+  List<String> ignored() {
+    return ignored;
+  }
+}

@@ -1,0 +1,71 @@
+package io.skep.cli.hosts;
+
+import io.skep.cli.client.CommandFailed;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.List;
+import io.skep.cli.client.Polling;
+import java.util.function.Supplier;
+
+/** Waits for hosts and their swarm, and works on hosts side by side. */
+final class Waiting {
+  private static final int MAX_HOSTS_AT_ONCE = 10;
+
+  private Waiting() {}
+
+  /**
+   * Asks until nothing is wrong, and returns what is still wrong after the timeout.
+   *
+   * @param problem returns an empty text if nothing is wrong
+   */
+  static String until(Duration timeout, Supplier<String> problem) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    String found = problem.get();
+    while (!found.isEmpty() && System.nanoTime() - deadline < 0) {
+      pause(Duration.ofSeconds(1));
+      found = problem.get();
+    }
+    return found;
+  }
+
+  /** The same, but fails with what is still wrong. */
+  static void require(Duration timeout, Supplier<String> problem) {
+    String found = until(timeout, problem);
+    if (!found.isEmpty()) {
+      throw new CommandFailed("after " + timeout.toSeconds() + " s, " + found);
+    }
+  }
+
+  static void pause(Duration time) {
+    try {
+      for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
+        Polling.pause();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailed("interrupted");
+    }
+  }
+
+  /** Does the work for all, lets each come to its end, and then fails with all failures. */
+  static <H, T> List<T> sideBySide(List<H> hosts, Function<H, T> work) {
+    List<CompletableFuture<T>> all;
+    try (ExecutorService threads = Executors.newFixedThreadPool(MAX_HOSTS_AT_ONCE)) {
+      all = hosts.stream().map(host -> CompletableFuture.supplyAsync(() -> work.apply(host), threads)).toList();
+    }
+    List<String> failures =
+        all.stream()
+            .filter(CompletableFuture::isCompletedExceptionally)
+            .map(CompletableFuture::exceptionNow)
+            .filter(CommandFailed.class::isInstance)
+            .map(Throwable::getMessage)
+            .toList();
+    if (!failures.isEmpty()) {
+      throw new CommandFailed(String.join("; ", failures));
+    }
+    return all.stream().map(CompletableFuture::join).toList();
+  }
+}

@@ -1,0 +1,73 @@
+package io.skep.hosts;
+
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.Set;
+import io.skep.model.display.Sizes;
+import java.util.stream.Stream;
+
+/** Finds what keeps a host from becoming a node. */
+final class HostChecks {
+  private static final Set<String> SYSTEMS = Set.of("debian 12", "debian 13");
+  private static final Set<String> ARCHITECTURES = Set.of("amd64", "arm64");
+  private static final long MIN_MEMORY_KB = 900_000;
+  private static final long MIN_FREE_KB = 2L << 20;
+  private static final List<String> SWARM_PORTS = List.of("2377", "2378", "7946");
+  private static final List<String> WEB_PORTS = List.of("80", "443");
+
+  private HostChecks() {}
+
+  /** Returns each reason with the value and what was expected. */
+  static List<String> of(HostFacts host, boolean getsProxy) {
+    List<String> faults = new ArrayList<>();
+    BiConsumer<Boolean, String> require =
+        (isMet, fault) -> {
+          if (!isMet) {
+            faults.add(fault);
+          }
+        };
+    require.accept(
+        !host.get("docker-swarm").matches("active|pending|locked|error|stopped"),
+        "it is part of a Docker Swarm; skep migrate moves that swarm with its services and data");
+    require.accept(
+        SYSTEMS.contains(host.get("system")),
+        "system: %s (expected: Debian 12 or 13; on others, install Skep by hand)"
+            .formatted(host.get("system")));
+    require.accept(host.has("systemd"), "it has not booted with systemd");
+    require.accept(
+        ARCHITECTURES.contains(host.get("arch")),
+        "architecture: %s (expected: amd64 or arm64)".formatted(host.get("arch")));
+    require.accept(
+        isAtLeast(host.get("kernel"), 5, 14),
+        "kernel: %s (expected: 5.14 or later)".formatted(host.get("kernel")));
+    require.accept(
+        host.number("memory-kb") >= MIN_MEMORY_KB,
+        "memory: %s (expected: at least 1 GB)".formatted(Sizes.text(host.number("memory-kb") << 10)));
+    require.accept(
+        host.has("skep") || host.number("free-kb") >= MIN_FREE_KB,
+        "free space in /var/lib: %s (expected: at least 2 GiB)"
+            .formatted(Sizes.text(host.number("free-kb") << 10)));
+    require.accept(
+        !host.has("snap"), "its Docker Engine is from the snap (expected: docker.io or Docker CE)");
+    require.accept(
+        !host.has("engine") || isAtLeast(host.get("engine"), 20, 10),
+        "Docker Engine: %s (expected: 20.10 or later)".formatted(host.get("engine")));
+    require.accept(
+        !host.has("other-skep"),
+        "%s is not from the Debian package; remove it first".formatted(host.get("other-skep")));
+    Stream.concat(SWARM_PORTS.stream(), getsProxy ? WEB_PORTS.stream() : Stream.empty())
+        .filter(host.all("listens")::contains)
+        .forEach(port -> faults.add("another program listens on port " + port));
+    return faults;
+  }
+
+  private static boolean isAtLeast(String version, int major, int minor) {
+    Matcher parts = Pattern.compile("(\\d{1,6})\\.(\\d{1,6}).*").matcher(version);
+    return parts.matches()
+        && (Integer.parseInt(parts.group(1)) > major
+            || (Integer.parseInt(parts.group(1)) == major && Integer.parseInt(parts.group(2)) >= minor));
+  }
+}

@@ -1,0 +1,107 @@
+package io.skep.hosts;
+
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import io.skep.model.spec.Ipv4Block;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import io.skep.model.display.PlainText;
+import java.util.stream.Stream;
+
+/**
+ * What a script has found on a host.
+ *
+ * @param login {@code USER@HOST}, as the user has given it
+ * @param values the lines of the script by their first word
+ */
+public record HostFacts(String login, Map<String, List<String>> values) {
+  /** The address at which the SSH connection has arrived. */
+  public static final String SSH_ADDRESS = "ssh-address";
+
+  /** By how many seconds the host's clock is ahead of the client's. */
+  public static final String CLOCK_OFFSET = "clock-offset";
+
+  /** A private address at which another host has found this one's SSH server. */
+  public static final String REACHED_AT = "reached-at";
+
+  /** The ID of its node, if its daemon answers and is in a swarm. */
+  public static final String NODE = "node";
+
+  /** The {@code LocalNodeState} of its daemon; empty if that does not answer. */
+  public static final String NODE_STATE = "node-state";
+
+  /** The devices of container engines and hypervisors, whose addresses no other host reaches. */
+  private static final Pattern LOCAL_DEVICE =
+      Pattern.compile("(docker|br-|ov\\d|skep|virbr|lxc|lxd|cni|podman|veth).*");
+
+  /** Copies the map. */
+  public HostFacts {
+    values = Map.copyOf(values);
+  }
+
+  /** Reads lines that each have a name, a space and a value. */
+  public static HostFacts parse(String login, String lines) {
+    return new HostFacts(
+        login,
+        lines
+            .lines()
+            .map(line -> line.split(" ", 2))
+            .filter(parts -> parts.length == 2 && !parts[1].isBlank())
+            .collect(
+                Collectors.groupingBy(
+                    parts -> parts[0],
+                    Collectors.mapping(
+                        parts -> PlainText.line(parts[1].strip()),
+                        Collectors.toUnmodifiableList()))));
+  }
+
+  /** Returns these facts with one more value. */
+  public HostFacts with(String name, String value) {
+    Map<String, List<String>> more = new HashMap<>(values);
+    more.put(name, Stream.concat(all(name).stream(), Stream.of(value)).toList());
+    return new HostFacts(login, more);
+  }
+
+  public List<String> all(String name) {
+    return values.getOrDefault(name, List.of());
+  }
+
+  /** Returns a value; empty if the script has found none. */
+  public String get(String name) {
+    return all(name).stream().findFirst().orElse("");
+  }
+
+  public boolean has(String name) {
+    return !get(name).isEmpty();
+  }
+
+  /** Returns a number; 0 if the script has found none. */
+  public long number(String name) {
+    return get(name).matches("-?\\d{1,18}") ? Long.parseLong(get(name)) : 0;
+  }
+
+  public String hostname() {
+    return get("hostname");
+  }
+
+  /** Returns the addresses that other hosts may reach. */
+  public List<IpAddress> addresses() {
+    return all("address").stream()
+        .flatMap(text -> IpAddress.parse(text).stream())
+        .filter(address -> all("route").stream().noneMatch(route -> isLocal(route, address)))
+        .toList();
+  }
+
+  /** A route is a device, a network and a mask, as /proc/net/route has them: in host byte order. */
+  private static boolean isLocal(String route, IpAddress address) {
+    String[] parts = route.split(" ", -1);
+    if (!route.matches("\\S+ \\p{XDigit}{8} \\p{XDigit}{8}")
+        || !LOCAL_DEVICE.matcher(parts[0]).matches()) {
+      return false;
+    }
+    long network = Integer.toUnsignedLong(Integer.reverseBytes(Integer.parseUnsignedInt(parts[1], 16)));
+    int length = Integer.bitCount(Integer.parseUnsignedInt(parts[2], 16));
+    return length > 0 && address.isIn(Ipv4Block.text(network) + "/" + length);
+  }
+}

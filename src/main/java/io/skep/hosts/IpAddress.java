@@ -1,0 +1,72 @@
+package io.skep.hosts;
+
+import java.math.BigInteger;
+import java.net.InetAddress;
+import io.skep.model.spec.IpBlock;
+import java.util.List;
+import java.util.Optional;
+
+/** An IPv4 or IPv6 address of a host. */
+public record IpAddress(String text) {
+  /** RFC 1918, the shared space of RFC 6598 that VPNs use, and unique local IPv6 addresses. */
+  private static final List<String> PRIVATE =
+      List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
+
+  /** Parses an address without asking DNS; empty for any other text, and for a loopback address. */
+  public static Optional<IpAddress> parse(String text) {
+    try {
+      InetAddress address = InetAddress.ofLiteral(text);
+      return address.isLoopbackAddress() || address.isLinkLocalAddress() || address.isAnyLocalAddress()
+          ? Optional.empty()
+          : Optional.of(new IpAddress(IpBlock.text(address.getAddress())));
+    } catch (IllegalArgumentException notAnAddress) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether a text is a subnet such as {@code 10.0.0.0/24}. */
+  public static boolean isSubnet(String cidr) {
+    String[] parts = cidr.split("/", -1);
+    return parts.length == 2
+        && parts[0].matches("(\\d+\\.){3}\\d+|.*:.*")
+        && parts[1].matches("\\d{1,3}")
+        && parse(parts[0]).filter(it -> Integer.parseInt(parts[1]) <= it.bits()).isPresent();
+  }
+
+  private int bits() {
+    return isIpv6() ? 128 : 32;
+  }
+
+  public boolean isIpv6() {
+    return text.contains(":");
+  }
+
+  public boolean isPrivate() {
+    return PRIVATE.stream().anyMatch(this::isIn);
+  }
+
+  /** Whether it is in a subnet, which must be valid. */
+  public boolean isIn(String cidr) {
+    String[] parts = cidr.split("/", -1);
+    return commonBits(new IpAddress(parts[0])) >= Integer.parseInt(parts[1]);
+  }
+
+  /** Returns how many leading bits it shares with another; -1 if their families differ. */
+  public int commonBits(IpAddress other) {
+    return isIpv6() == other.isIpv6() ? bits() - number().xor(other.number()).bitLength() : -1;
+  }
+
+  private BigInteger number() {
+    return new BigInteger(1, InetAddress.ofLiteral(text).getAddress());
+  }
+
+  /** Returns it with a port, as Docker's API takes it. */
+  public String withPort(int port) {
+    return (isIpv6() ? "[" + text + "]" : text) + ":" + port;
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

@@ -1,0 +1,267 @@
+package io.skep.hosts;
+
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.NetworkSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code skep setup} does to hosts. It follows from what the hosts and their swarm have now,
+ * so a run that was interrupted gets a plan for the rest.
+ *
+ * @param steps one for each host, in the order of the joins
+ * @param promotions the workers of the swarm that become managers
+ * @param encrypts whether the swarm's networks are encrypted by default
+ * @param refusals why nothing may be changed; none if the plan can be carried out
+ */
+public record SetupPlan(
+    List<Step> steps,
+    List<ListedNode> promotions,
+    boolean encrypts,
+    List<String> notes,
+    List<String> refusals) {
+  /** The label of a swarm that {@code skep setup} has created, and whose defaults it keeps up. */
+  public static final String LABEL = "io.skep.setup";
+
+  public static final int MAX_HOSTS = 100;
+  public static final int MAX_MANAGERS = 7;
+  private static final int USUAL_MANAGERS = 3;
+  private static final long MAX_CLOCK_DIFFERENCE_SECONDS = 30;
+
+  /** How a host gets into the swarm. */
+  public enum Entry {
+    CREATES,
+    JOINS_AS_MANAGER,
+    JOINS_AS_WORKER,
+    IS_MEMBER
+  }
+
+  /**
+   * The work on one host.
+   *
+   * @param replaces the node that is down and had this host's address, and is removed first
+   */
+  public record Step(HostFacts host, String address, Entry entry, @Nullable ListedNode replaces) {}
+
+  /** A swarm that exists, with the labels of its spec. */
+  public record Swarm(String id, Map<String, String> labels, List<ListedNode> nodes) {
+    /** Whether {@code skep setup} has created it. Any other keeps its roles and its defaults. */
+    public boolean isOwn() {
+      return labels.containsKey(LABEL);
+    }
+
+    public Optional<ListedNode> node(String nodeId) {
+      return nodes.stream().filter(node -> node.id().equals(nodeId)).findFirst();
+    }
+
+    /** Returns the address of a manager that is up. */
+    public Optional<IpAddress> managerAddress() {
+      return nodes.stream()
+          .filter(node -> node.isManager() && node.isUp())
+          .flatMap(node -> IpAddress.parse(node.address()).stream())
+          .findFirst();
+    }
+  }
+
+  /**
+   * What the user has asked for.
+   *
+   * @param managers how many the swarm should have; 0 for the usual number
+   * @param subnet that of the hosts' addresses; empty to have them chosen
+   */
+  public record Request(List<HostFacts> hosts, int managers, String subnet, boolean wantsProxy) {
+    /** Returns the hosts that are not nodes of the swarm yet. */
+    public List<HostFacts> newcomers(@Nullable Swarm swarm) {
+      return hosts.stream()
+          .filter(host -> swarm == null || swarm.node(host.get(HostFacts.NODE)).isEmpty())
+          .toList();
+    }
+
+    public AddressChoice addresses(@Nullable Swarm swarm) {
+      return new AddressChoice(
+          newcomers(swarm), subnet, Optional.ofNullable(swarm).flatMap(Swarm::managerAddress));
+    }
+  }
+
+  /** Returns the labels of a new swarm. */
+  public Map<String, String> swarmLabels() {
+    return Map.of(
+        LABEL,
+        "true",
+        DataPolicy.LABEL,
+        "never",
+        NetworkSpec.ENCRYPTED_LABEL,
+        String.valueOf(encrypts));
+  }
+
+  /**
+   * Plans the work.
+   *
+   * @param swarm null if none of the hosts is a manager, and no context names one
+   */
+  public static SetupPlan of(Request request, @Nullable Swarm swarm) {
+    List<String> notes = new ArrayList<>();
+    List<String> refusals = new ArrayList<>(conflicts(request.hosts()));
+    List<ListedNode> staying = new ArrayList<>(swarm == null ? List.of() : swarm.nodes());
+    List<Step> members = new ArrayList<>();
+    List<Step> joins = new ArrayList<>();
+    AddressChoice addresses = request.addresses(swarm);
+    for (HostFacts host : request.hosts()) {
+      ListedNode node = swarm == null ? null : swarm.node(host.get(HostFacts.NODE)).orElse(null);
+      if (node != null) {
+        members.add(new Step(host, node.address(), Entry.IS_MEMBER, null));
+        continue;
+      }
+      String address = addresses.of(host).map(IpAddress::text).orElse("");
+      obstacles(host, address, request, staying)
+          .forEach(fault -> refusals.add(host.login() + ": " + fault));
+      ListedNode lost =
+          staying.stream()
+              .filter(each -> each.isDown() && each.address().equals(address))
+              .findFirst()
+              .orElse(null);
+      staying.remove(lost);
+      joins.add(new Step(host, address, Entry.JOINS_AS_WORKER, lost));
+    }
+    if (joins.stream().map(Step::address).filter(it -> !it.isEmpty()).distinct().count()
+        < joins.stream().filter(step -> !step.address().isEmpty()).count()) {
+      refusals.add(
+          "two hosts have the same address; choose a network that they share with --subnet");
+    }
+
+    int missing = missingManagers(request, swarm, staying, joins, refusals);
+    for (int i = 0; i < joins.size() && missing > 0; i++, missing--) {
+      Step step = joins.get(i);
+      Entry entry = swarm == null && i == 0 ? Entry.CREATES : Entry.JOINS_AS_MANAGER;
+      joins.set(i, new Step(step.host(), step.address(), entry, step.replaces()));
+    }
+    List<ListedNode> promotions =
+        staying.stream().filter(node -> !node.isManager() && node.isUp()).limit(missing).toList();
+    staying.stream()
+        .filter(node -> node.isManager() && node.isDown())
+        .forEach(
+            node ->
+                notes.add(
+                    ("The manager %s is down. If it is lost for good, run docker node demote %1$s and"
+                            + " docker node rm %1$s, and then this command, which fills its place.")
+                        .formatted(node.name())));
+
+    boolean isPublic =
+        joins.stream()
+            .flatMap(step -> IpAddress.parse(step.address()).stream())
+            .anyMatch(address -> !address.isPrivate());
+    boolean encrypts =
+        swarm == null ? isPublic : "true".equals(swarm.labels().get(NetworkSpec.ENCRYPTED_LABEL));
+    if (swarm != null && isPublic && !encrypts) {
+      boolean wasPrivate = swarm.managerAddress().filter(IpAddress::isPrivate).isPresent();
+      (wasPrivate && request.subnet().isEmpty() ? refusals : notes)
+          .add(
+              "A new host would use a public address, and this swarm does not encrypt its networks by"
+                  + " default. Connect the host to the nodes' network, or name its own with --subnet.");
+    }
+    return new SetupPlan(
+        Stream.concat(members.stream(), joins.stream()).toList(),
+        promotions,
+        encrypts,
+        notes,
+        refusals);
+  }
+
+  /**
+   * A swarm gets three managers once it has three nodes, as two are no safer than one. A swarm that
+   * was made by hand only gets a manager back for each that a host replaces.
+   */
+  private static int missingManagers(
+      Request request,
+      @Nullable Swarm swarm,
+      List<ListedNode> staying,
+      List<Step> joins,
+      List<String> refusals) {
+    int present = (int) staying.stream().filter(ListedNode::isManager).count();
+    int possible =
+        present
+            + joins.size()
+            + (int) staying.stream().filter(it -> !it.isManager() && it.isUp()).count();
+    int replaced =
+        (int)
+            joins.stream()
+                .flatMap(it -> Stream.ofNullable(it.replaces()))
+                .filter(ListedNode::isManager)
+                .count();
+    int usual = possible >= USUAL_MANAGERS ? USUAL_MANAGERS : 1;
+    int wanted =
+        request.managers() > 0
+            ? request.managers()
+            : Math.max(present + replaced, swarm == null || swarm.isOwn() ? usual : 0);
+    if (wanted > possible || wanted < present) {
+      refusals.add(
+          "--managers: %d (expected: %d to %d; docker node demote makes fewer)"
+              .formatted(wanted, Math.max(1, present), possible));
+    }
+    return Math.max(0, wanted - present);
+  }
+
+  private static List<String> obstacles(
+      HostFacts host, String address, Request request, List<ListedNode> nodes) {
+    if (host.has("has-swarm-data") || host.has(HostFacts.NODE)) {
+      return List.of(
+          switch (host.get(HostFacts.NODE_STATE)) {
+            case "" ->
+                "it has the data of a swarm, but Skep does not answer; see systemctl status skep there";
+            case "locked" -> "its swarm is locked; run docker swarm unlock there";
+            default ->
+                "it is a node of another swarm, or of one whose managers were not named or do not"
+                    + " answer; to take it out of that, run docker swarm leave there";
+          });
+    }
+    List<String> faults = new ArrayList<>(HostChecks.of(host, request.wantsProxy()));
+    if (address.isEmpty()) {
+      faults.add(
+          "addresses: %s (expected: one %s)"
+              .formatted(
+                  host.addresses(),
+                  request.subnet().isEmpty()
+                      ? "that the other nodes reach"
+                      : "in " + request.subnet()));
+    }
+    nodes.stream()
+        .filter(node -> !node.isDown())
+        .filter(node -> node.name().equals(host.hostname()) || node.address().equals(address))
+        .forEach(
+            node ->
+                faults.add(
+                    "the node %s at %s has its name or its address, and is not down"
+                        .formatted(node.name(), node.address())));
+    return faults;
+  }
+
+  /** Returns what is wrong with the hosts as a group. */
+  private static List<String> conflicts(List<HostFacts> hosts) {
+    List<String> faults = new ArrayList<>();
+    for (int i = 0; i < hosts.size(); i++) {
+      HostFacts host = hosts.get(i);
+      for (HostFacts other : hosts.subList(0, i)) {
+        String both = other.login() + " and " + host.login();
+        long apart =
+            Math.abs(host.number(HostFacts.CLOCK_OFFSET) - other.number(HostFacts.CLOCK_OFFSET));
+        if (host.get("boot").equals(other.get("boot"))) {
+          faults.add(both + " are the same host");
+        } else if (host.hostname().equals(other.hostname())
+            && !(host.has(HostFacts.NODE) && other.has(HostFacts.NODE))) {
+          faults.add(
+              "%s are both called %s; rename one with hostnamectl set-hostname"
+                  .formatted(both, host.hostname()));
+        } else if (apart > MAX_CLOCK_DIFFERENCE_SECONDS && other.equals(hosts.getFirst())) {
+          faults.add(
+              "the clocks of %s are %d s apart (expected: <= %d; install systemd-timesyncd)"
+                  .formatted(both, apart, MAX_CLOCK_DIFFERENCE_SECONDS));
+        }
+      }
+    }
+    return faults;
+  }
+}

@@ -1,0 +1,48 @@
+package io.skep.hosts;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which node is upgraded or rebooted next, and whether the swarm can do without it. */
+public final class UpkeepOrder {
+  private UpkeepOrder() {}
+
+  /**
+   * Sorts nodes: first one that an earlier run has left unfinished, then workers, and the leader
+   * last. Callers sort again before each node, as the leader may have changed.
+   */
+  public static List<ListedNode> sorted(List<ListedNode> nodes) {
+    return nodes.stream()
+        .sorted(
+            Comparator.comparing((ListedNode node) -> !node.isUnderMaintenance())
+                .thenComparing(ListedNode::isManager)
+                .thenComparing(ListedNode::isLeader)
+                .thenComparing(ListedNode::name))
+        .toList();
+  }
+
+  /** Whether a swarm has too few managers to work while any one of them is away. */
+  public static boolean pausesCommands(List<ListedNode> all) {
+    return all.stream().filter(ListedNode::isManager).count() < 3;
+  }
+
+  /** Returns why a node must not stop now; empty if it may. */
+  public static Optional<String> obstacle(ListedNode next, List<ListedNode> all) {
+    List<ListedNode> others = all.stream().filter(node -> !node.id().equals(next.id())).toList();
+    Optional<ListedNode> unfinished =
+        others.stream().filter(node -> node.isUnderMaintenance() && !node.isUp()).findFirst();
+    if (unfinished.isPresent()) {
+      return Optional.of(unfinished.get().name() + " is under maintenance, and is not back yet");
+    }
+    List<ListedNode> managers = others.stream().filter(ListedNode::isManager).toList();
+    List<String> away =
+        managers.stream().filter(node -> !node.isUp()).map(ListedNode::name).toList();
+    boolean keepsQuorum = managers.size() - away.size() > (managers.size() + 1) / 2;
+    return !next.isReachable() || away.isEmpty() || keepsQuorum
+        ? Optional.empty()
+        : Optional.of(
+            "the swarm would lose its quorum, as the manager %s is not reachable"
+                .formatted(String.join(" and ", away)));
+  }
+}
