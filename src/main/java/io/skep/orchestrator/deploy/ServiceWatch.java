@@ -347,13 +347,19 @@ final class ServiceWatch {
       return canaries.get().words();
     }
     long all = service.spec().replicas().orElseGet(() -> newest().filter(Task::isRunnable).count());
-    return "%d of %d tasks are up"
+    return "%d of %d tasks %s"
         .formatted(
             newest()
                 .filter(task -> task.isRunning() || hasDoneItsWork(task))
                 .filter(this::isCurrent)
                 .count(),
-            all);
+            all,
+            replacesTasks() ? "replaced" : "are up");
+  }
+
+  /** Whether the change replaces tasks. The old ones serve meanwhile, but are not counted. */
+  private boolean replacesTasks() {
+    return wanted().anyMatch(task -> !isCurrent(task) || (isRecent(task) && task.isMadeByUpdate()));
   }
 
   /** The words of canaries and of an update may have the error already. */
