@@ -81,7 +81,7 @@ final class ExampleReleasesTest {
     String broken = "  web:\n    command: gunicorn notes:aplication\n";
     notes.edit("release.yaml", text -> text.replace("  web:\n", broken));
     assertThat(takenBack(() -> notes.deploy(1, "crash")))
-        .contains("canaries taken back", "Failed to find attribute");
+        .contains("canaries rolled back", "Failed to find attribute");
     notes.edit("release.yaml", text -> text.replace(broken, "  web:\n"));
   }
 

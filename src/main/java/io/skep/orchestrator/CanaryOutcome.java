@@ -18,14 +18,12 @@ final class CanaryOutcome {
   /** How long a canary may take to become healthy if its service sets no deadline for updates. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-  private static final String TAKEN_BACK = "canaries taken back: ";
-
   private CanaryOutcome() {}
 
   /** Why canaries are taken back, and the event that says so. */
   record Failure(String reason, long cause) {
     String message() {
-      return TAKEN_BACK + reason;
+      return UpdateStatus.CANARIES_TAKEN_BACK + reason;
     }
   }
 
@@ -96,6 +94,8 @@ final class CanaryOutcome {
    */
   static String epilogue(@Nullable UpdateStatus rollback) {
     String message = rollback == null ? null : rollback.message();
-    return message != null && message.startsWith(TAKEN_BACK) ? "; " + message : "";
+    return message != null && message.startsWith(UpdateStatus.CANARIES_TAKEN_BACK)
+        ? "; " + message
+        : "";
   }
 }

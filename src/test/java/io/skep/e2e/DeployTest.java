@@ -124,11 +124,11 @@ final class DeployTest {
       assertThat(daemon.skep("why", "shop").orThrow())
           .containsSubsequence("ROLLED BACK  shop_migrate", "| step 3", "Next: skep deploy shop");
       assertThat(daemon.skep("why", "shop_migrate").orThrow())
-          .contains("deployment taken back")
+          .contains("deployment rolled back")
           .doesNotContain("skep rollback");
 
       assertThat(daemon.skep("undo", "--yes", "--stack", "shop").err())
-          .contains("taken back already");
+          .contains("rolled back already");
       String second =
           LocalDaemon.json(daemon.skep("deployment", "ls", "--json").orThrow())
               .at("/1/id")

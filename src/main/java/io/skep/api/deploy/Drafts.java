@@ -252,7 +252,7 @@ public final class Drafts {
     if (found.value().state() == DeploymentState.ROLLED_BACK) {
       throw new ApiException(
           400,
-          "deployment %s has failed, and is taken back already; to undo an earlier one, give its ID from 'skep deployment ls'"
+          "deployment %s has failed, and is rolled back already; to undo an earlier one, give its ID from 'skep deployment ls'"
               .formatted(found.id()));
     }
     if (found.value().spec().operation() == Operation.RESTART) {

@@ -349,14 +349,14 @@ public record EventSummary(
     return switch (event) {
       case ServiceEvent.CanariesPromoted it ->
           new EventSummary(by, subject, "promoted", "revision " + now.revision())
-              .because(it.status().message());
+              .because(it.status().words());
       case ServiceEvent.UpdateStatusChanged it when now.awaitsPromotion() ->
-          new EventSummary(by, subject, "holds", String.valueOf(it.status().message()));
+          new EventSummary(by, subject, "holds", it.status().words());
       case ServiceEvent.UpdateStatusChanged status ->
           change(by, subject, state(old.updateStatus()), state(status.status()))
-              .because(status.status().message());
+              .because(status.status().words());
       case ServiceEvent.ServiceRolledBack back ->
-          listing(by, subject, "rolled back", changed, revision).because(back.status().message());
+          listing(by, subject, "rolled back", changed, revision).because(back.status().words());
       case ServiceEvent.ServiceCreated it -> listing(by, subject, "created", changed, revision);
       case ServiceEvent.ServiceUpdated it
           when it.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE ->

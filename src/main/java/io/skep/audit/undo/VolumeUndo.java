@@ -81,7 +81,7 @@ final class VolumeUndo {
     } else if (!old.availability().equals(changed.availability())) {
       updated(id, old, changed);
     } else if (old.suspended()) {
-      notes.add("volume " + old.name() + " was resumed, which cannot be taken back");
+      notes.add("volume " + old.name() + " was resumed, which cannot be undone");
     }
   }
 

@@ -258,7 +258,7 @@ final class ServiceJudge {
             && slots.stream()
                 .noneMatch(slot -> SpecDrift.isOn(view, service, slot.current().task()));
     if (update != null && !service.hasSettled() && !isDone) {
-      String message = Objects.requireNonNullElse(update.message(), "update");
+      String message = update.message() == null ? "update" : update.words();
       return service.hasPaused()
           ? ofFailedUpdate("update-paused", update, message, tasks)
           : hasFallenBack(update)

@@ -216,7 +216,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     CanaryPhase phase = state.canaries();
     if (phase == null || state.hasPaused()) {
       UpdateStatus status = state.updateStatus();
-      String last = status == null ? "" : " (" + status.message() + ")";
+      String last = status == null ? "" : " (" + status.words() + ")";
       return Decision.refuse(new NotPromotable(state.name(), "it has no canaries" + last));
     }
     if (command.revision() < phase.since() || command.revision() > state.revision()) {

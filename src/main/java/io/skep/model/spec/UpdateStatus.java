@@ -24,6 +24,9 @@ public record UpdateStatus(
   /** The same for one that had failed, which only the next deployment starts. */
   public static final String HAD_FAILED = "deployment taken back; it had failed before";
 
+  /** Begins the message of a rollback after canaries have failed. */
+  public static final String CANARIES_TAKEN_BACK = "canaries taken back: ";
+
   /** Begins the reason of an update that has failed before it replaced any task. */
   public static final String MISSING_IMAGE = "a missing image: ";
 
@@ -41,6 +44,22 @@ public record UpdateStatus(
   /** Returns it with the note that its nodes have an image that is pinned by its ID. */
   public UpdateStatus withImage() {
     return new UpdateStatus(state, startedAt, completedAt, message + HAS_IMAGE);
+  }
+
+  /** Returns the message for people; empty if there is none. */
+  public String words() {
+    return message == null ? "" : words(message);
+  }
+
+  /**
+   * Returns a stored message for people. The marks in it, which planners read and which therefore
+   * cannot change, are left out or put in the usual terms.
+   */
+  public static String words(String message) {
+    return message
+        .replace(HAS_IMAGE, "")
+        .replace(TAKEN_BACK, "deployment rolled back")
+        .replace(CANARIES_TAKEN_BACK, "canaries rolled back: ");
   }
 
   /** Whether the update has failed because its image could not be delivered. */

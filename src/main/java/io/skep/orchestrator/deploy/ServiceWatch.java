@@ -120,7 +120,7 @@ final class ServiceWatch {
             : change.rolledBack();
     if (why != null) {
 
-      return Optional.of(is(State.FAILED, with(why, lastError())));
+      return Optional.of(is(State.FAILED, with(UpdateStatus.words(why), lastError())));
     }
     return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
         ? Optional.of(
@@ -192,7 +192,7 @@ final class ServiceWatch {
       return new Readiness(
           State.WATCHED,
           (service.awaitsPromotion() ? "" : counts() + "; ")
-              + Objects.requireNonNull(service.updateStatus()).message(),
+              + Objects.requireNonNull(service.updateStatus()).words(),
           latest(),
           nextTimeout());
     }

@@ -163,7 +163,7 @@ public final class StackDraft {
     Version fallback = step.fallback();
     if (fallback != null) {
       warnings.add(
-          "%s has a paused update; if this deployment is taken back, it returns to revision %d"
+          "%s has a paused update; if this deployment is rolled back, it returns to revision %d"
               .formatted(step.name(), fallback.revision()));
     }
   }
