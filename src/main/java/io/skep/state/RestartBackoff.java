@@ -2,8 +2,10 @@ package io.skep.state;
 
 import io.skep.entity.task.Task;
 import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.TaskState;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -75,9 +77,18 @@ public final class RestartBackoff {
         : task.notBefore();
   }
 
-  /** Says that restarts are slowed down to this delay. */
-  public static String words(Duration delay) {
-    return "restarts are slowed to one in " + delay.toSeconds() + " s";
+  /**
+   * Says that the restarts of a task's slot are slowed, and when the task starts if it still waits;
+   * empty if it has the usual delay.
+   */
+  public static Optional<String> words(SwarmView view, Task task) {
+    Instant start = expected(view, task);
+    String next =
+        task.desired() == TaskState.READY && start != null && start.equals(task.notBefore())
+            ? ", the next at " + start.truncatedTo(ChronoUnit.SECONDS)
+            : "";
+    return of(task)
+        .map(delay -> "restarts are slowed to one in " + delay.toSeconds() + " s" + next);
   }
 
   private static boolean isUpdated(SwarmView view, Versioned<Task> task) {

@@ -92,11 +92,7 @@ public final class TaskWaits {
         || !notBefore.equals(task.notBefore())) {
       return obstacle(view, task, now);
     }
-    String slowed =
-        "keeps failing: "
-            + RestartBackoff.words(RestartBackoff.of(task).orElseThrow())
-            + ", the next at "
-            + notBefore.truncatedTo(ChronoUnit.SECONDS);
+    String slowed = RestartBackoff.words(view, task).orElseThrow();
     return task.status().err() == null ? slowed : task.status().err() + "; " + slowed;
   }
 

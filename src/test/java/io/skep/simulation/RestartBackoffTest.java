@@ -2,8 +2,10 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.access.Sight;
 import io.skep.agent.memory.Program;
 import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.diagnosis.why.Asking;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
@@ -13,6 +15,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.RestartBackoff;
 import io.skep.state.TaskWaits;
+import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -52,9 +55,23 @@ final class RestartBackoffTest {
     assertThat(eventsIn(Duration.ofMinutes(15))).isPositive().isLessThan(early);
     Task waiting = awaitWaiting(id);
     assertThat(TaskWaits.overdue(swarm.view(), waiting, swarm.time().instant()).orElseThrow())
-        .contains("keeps failing: restarts are slowed to one in 60 s, the next at ");
+        .contains("restarts are slowed to one in 60 s, the next at ");
     assertThat(ServiceHealth.of(swarm.view(), id, swarm.time().instant()).verdict().reason())
         .contains("times in a row", "restarts are slowed to one in 60 s");
+  }
+
+  @Test
+  void whySaysOnlyOnceThatRestartsAreSlowed() {
+    ServiceId id = create(spec("crash:1"));
+    swarm.run(Duration.ofMinutes(12));
+    String slot = awaitWaiting(id).slotName();
+    MemoryLog log = new MemoryLog();
+    swarm.log().log().forEach(event -> log.write(event.persistenceId(), event.recorded()));
+    for (String name : List.of(id.value(), slot)) {
+      assertThat(new Asking(log, swarm.time().instant(), Sight.ALL).why(name).report().reason())
+          .containsOnlyOnce("restarts are slowed")
+          .containsOnlyOnce("the next at");
+    }
   }
 
   @Test

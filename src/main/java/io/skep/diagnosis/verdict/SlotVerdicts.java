@@ -137,10 +137,8 @@ final class SlotVerdicts {
         : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + words);
   }
 
-  private static String slowed(SlotHistory slot) {
-    return RestartBackoff.of(slot.current().task())
-        .map(delay -> "; " + RestartBackoff.words(delay))
-        .orElse("");
+  private String slowed(SlotHistory slot) {
+    return RestartBackoff.words(view, slot.current().task()).map(words -> "; " + words).orElse("");
   }
 
   private static String inARow(FailureSeries series) {
