@@ -1,5 +1,6 @@
 package io.skep.cli;
 
+import io.skep.model.Spelling;
 import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
@@ -192,13 +193,22 @@ public final class Main {
   }
 
   private static List<String> suggestions(UnmatchedArgumentException unknown) {
-    if (unknown.getCommandLine().getParent() != null) {
+    CommandLine command = unknown.getCommandLine();
+    String word = unknown.getUnmatched().getFirst();
+    if (word.matches("-f|--file(=.*)?")
+        && command.getCommandSpec().findOption("--compose-file") != null) {
+      return List.of("-c"); // docker compose has -f where docker stack deploy has -c.
+    }
+    if (command.getParent() != null || word.startsWith("-")) {
       return unknown.getSuggestions();
     }
-    CommandList.addMissing(unknown.getCommandLine());
-    return CommandList.meantBy(unknown.getUnmatched().getFirst())
-        .map(List::of)
-        .orElseGet(unknown::getSuggestions);
+    // The parser's own guess needs only a few common letters: it offers "restore" for "reset".
+    List<String> names = CommandList.ALL.stream().map(CommandList.Entry::name).toList();
+    return CommandList.meantBy(word)
+        .or(() -> Spelling.meant(word, names))
+        .or(() -> names.stream().filter(name -> name.startsWith(word)).findFirst())
+        .stream()
+        .toList();
   }
 
   private static int say(CommandLine command, String words) {

@@ -71,10 +71,20 @@ final class ChosenCommandTest {
     "status, skep health",
     "scale web, docker service scale",
     "node ls, docker node",
-    "restor, restore"
+    "restor, restore",
+    "revis, revisions",
+    "deploy -f compose.yaml shop, -c",
+    "deploy --file=compose.yaml shop, -c"
   })
   void aGuessLeadsToWhatWasMeant(String guess, String meant) {
     assertThat(LocalDaemon.run(Main.commandLine(), guess.split(" ")).err())
         .contains("did you mean '" + meant + "'");
+  }
+
+  @Test
+  void aWordThatOnlySharesLettersWithACommandLeadsToNone() {
+    assertThat(LocalDaemon.run(Main.commandLine(), "reset").err())
+        .contains("unknown command")
+        .doesNotContain("did you mean");
   }
 }
