@@ -1,9 +1,11 @@
 package io.skep.cli;
 
-import io.skep.model.Spelling;
+import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.NameHints;
 import io.skep.cli.output.Terminal;
+import io.skep.model.Spelling;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
@@ -169,10 +172,15 @@ public final class Main {
 
   private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
-    if (!(e instanceof CommandFailed)) {
+    if (!(e instanceof CommandFailed failure)) {
       throw e;
     }
-    return say(command, String.valueOf(e.getMessage()));
+    for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
+      if (mixin.userObject() instanceof ApiClientOptions options) {
+        return say(command, NameHints.message(failure, options));
+      }
+    }
+    return say(command, String.valueOf(failure.getMessage()));
   }
 
   private static int misused(ParameterException e, String[] arguments) {

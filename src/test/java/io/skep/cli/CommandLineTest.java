@@ -512,6 +512,35 @@ final class CommandLineTest {
     assertThat(run("log", "--service", "web", "--after", "7")).isEqualTo(new Said(0, "", ""));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          why shop_wbe        | /why/any/shop_wbe          | service shop_wbe | did you mean shop_web?
+          why shpo            | /why/any/shpo              | service shpo     | did you mean shop?
+          output web          | /services/web/output       | service web      | did you mean shop_web?
+          run -T web -- ls    | /services/web/run          | service web      | did you mean shop_web?
+          revisions web       | /services/web/revisions    | service web      | did you mean shop_web?
+          revisions shop      | /services/shop/revisions   | service shop     | such as shop_web
+          revisions other     | /services/other/revisions  | service other    | service other not found
+          rollback shop       | /services/shop/revisions   | service shop     | 'skep undo --stack shop'
+          history node hots1  | /history/node/hots1        | node hots1       | did you mean host1?
+          """)
+  void anUnknownNameLeadsToWhatWasMeant(String line, String path, String unknown, String end) {
+    String services =
+        """
+        [{"Spec":{"Name":"shop_web","Labels":{"com.docker.stack.namespace":"shop"}}}]
+        """;
+    answers.put("/services", new Answer(200, services));
+    answers.put("/nodes", new Answer(200, "[{\"Description\":{\"Hostname\":\"host1\"}}]"));
+    answers.put("/skep/v1" + path, new Answer(404, "{\"message\":\"" + unknown + " not found\"}"));
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(1, List.of("-H", "tcp://127.0.0.1:" + server.getAddress().getPort()));
+    assertThat(execute(words.toArray(String[]::new)).err().strip()).endsWith(end);
+  }
+
   @Test
   void psMarksTheContainersOfANodeThatIsDown() {
     String rows =

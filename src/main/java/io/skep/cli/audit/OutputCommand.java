@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.NameHints;
 import io.skep.cli.output.TaskLines;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
@@ -99,7 +100,9 @@ public final class OutputCommand implements Callable<Integer> {
       story = apiClient.get("/skep/v1/why/any/" + UrlText.encode(id) + "?told=true");
     } catch (CommandFailed e) {
       throw e.status() == NOT_FOUND
-          ? new CommandFailed("no service or task is called " + id, NOT_FOUND)
+          ? new CommandFailed(
+              "no service or task is called " + id + NameHints.forServiceOrStack(apiClient, id),
+              NOT_FOUND)
           : e;
     }
     if (!story.has("service")) {

@@ -1,5 +1,6 @@
 package io.skep.cli.audit;
 
+import io.skep.cli.client.NameHints;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -116,26 +117,10 @@ public final class WhyCommand implements Callable<Integer> {
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+")
               ? "; for a request, use 'skep log --request'"
-              : meant(apiClient);
+              : NameHints.forServiceOrStack(apiClient, id);
       throw new CommandFailed(
           "no task, service, stack, node, volume or container is called " + id + lost + hint,
           NOT_FOUND);
-    }
-  }
-
-  /** People call a service by its name in the Compose file. */
-  private String meant(ApiClient apiClient) {
-    try {
-      return apiClient
-          .get("/services")
-          .valueStream()
-          .map(service -> service.at("/Spec/Name").asText())
-          .filter(name -> name.endsWith("_" + id))
-          .min(String::compareTo)
-          .map(name -> "; did you mean " + name + "?")
-          .orElse("");
-    } catch (CommandFailed _) {
-      return "";
     }
   }
 }

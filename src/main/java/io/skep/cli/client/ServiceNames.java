@@ -1,11 +1,6 @@
 package io.skep.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.model.Spelling;
-import io.skep.model.spec.ComposeService;
-import io.skep.model.spec.ServiceSpec;
-import java.util.ArrayList;
-import java.util.Comparator;
+import io.skep.cli.client.KnownServices.Listed;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -33,65 +28,38 @@ public final class ServiceNames {
    */
   public record Match(String id, String name, String stack, boolean isNamed) {}
 
-  private record Listed(String id, String name, String stack, String containerName) {
-    /** Users of Compose name a service without its stack, or by one of its containers. */
-    boolean isMeantBy(String asked) {
-      String withoutSlot = asked.replaceFirst("[-.]\\d+$", "");
-      return name.equals(stack + "_" + asked)
-          || (!asked.isEmpty() && asked.equals(containerName))
-          || name.equals(withoutSlot)
-          || name.replaceFirst("_", "-").equals(withoutSlot);
-    }
-
-    Match match(boolean isNamed) {
-      return new Match(id, name, stack.isEmpty() ? name : stack, isNamed);
-    }
-  }
-
   /** Returns the services in the order of the arguments; throws {@link CommandFailed}. */
   public List<Match> resolve(ApiClient client) {
     if (prefersStack && prefersService) {
       throw new CommandFailed("--stack and --service (expected: at most one of them)");
     }
-    List<Listed> all = new ArrayList<>();
-    client.forEach("/services", service -> all.add(listed(service)));
-    all.sort(Comparator.comparing(Listed::name));
-    return names.stream().flatMap(name -> resolve(all, name)).distinct().toList();
+    KnownServices known = KnownServices.of(client);
+    return names.stream().flatMap(name -> resolve(known, name)).distinct().toList();
   }
 
-  private static Listed listed(JsonNode service) {
-    return new Listed(
-        service.path("ID").asText(),
-        service.at("/Spec/Name").asText(),
-        service.at("/Spec/Labels").path(ServiceSpec.STACK_LABEL).asText(),
-        service.at("/Spec/Labels").path(ComposeService.CONTAINER_NAME_LABEL).asText());
-  }
-
-  private Stream<Match> resolve(List<Listed> all, String name) {
-    List<Listed> ofStack =
-        all.stream().filter(each -> !name.isEmpty() && each.stack().equals(name)).toList();
+  private Stream<Match> resolve(KnownServices known, String name) {
+    List<Listed> ofStack = known.ofStack(name);
     List<Listed> named =
-        all.stream().filter(each -> each.name().equals(name) || each.id().equals(name)).toList();
+        known.all().stream()
+            .filter(each -> each.name().equals(name) || each.id().equals(name))
+            .toList();
     if (ofStack.isEmpty() && named.isEmpty()) {
-      throw new CommandFailed("no stack or service is called '" + name + "'" + hint(all, name));
+      throw new CommandFailed(
+          "no stack or service is called '"
+              + name
+              + "'"
+              + NameHints.forServiceOrStack(known, name));
     }
     if (!ofStack.isEmpty() && !named.isEmpty() && !prefersStack && !prefersService) {
       throw new CommandFailed(name + " is both a stack and a service; add --stack or --service");
     }
     return named.isEmpty() || (prefersStack && !ofStack.isEmpty())
-        ? ofStack.stream().map(each -> each.match(false))
-        : named.stream().map(each -> each.match(true));
+        ? ofStack.stream().map(each -> match(each, false))
+        : named.stream().map(each -> match(each, true));
   }
 
-  private static String hint(List<Listed> all, String name) {
-    List<String> known =
-        all.stream().flatMap(each -> Stream.of(each.name(), each.stack())).distinct().toList();
-    return all.stream()
-        .filter(each -> each.isMeantBy(name))
-        .map(Listed::name)
-        .findFirst()
-        .or(() -> Spelling.meant(name, known).filter(meant -> !meant.isEmpty()))
-        .map(meant -> "; did you mean " + meant + "?")
-        .orElse("");
+  private static Match match(Listed service, boolean isNamed) {
+    String stack = service.stack().isEmpty() ? service.name() : service.stack();
+    return new Match(service.id(), service.name(), stack, isNamed);
   }
 }

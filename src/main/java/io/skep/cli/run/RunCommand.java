@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.NameHints;
 import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
@@ -133,7 +134,7 @@ public final class RunCommand implements Callable<Integer> {
       if (!(e.getCause() instanceof CommandFailed failed)) {
         throw e;
       }
-      say(String.valueOf(failed.getMessage()));
+      say(NameHints.message(failed, options));
       return NOT_RUN;
     } finally {
       terminal.restore();

@@ -7,6 +7,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.KnownServices;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.output.RevealOption;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
     description = "Roll a service back to any earlier revision; 'skep revisions' lists them.")
 public final class RollbackCommand implements Callable<Integer> {
   private static final int LINES = 5;
+  private static final int NOT_FOUND = 404;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
@@ -77,6 +79,24 @@ public final class RollbackCommand implements Callable<Integer> {
         out.flush();
         return done.getStatusCode() < 300 ? 0 : 1;
       }
+    } catch (CommandFailed failure) {
+      if (failure.status() == NOT_FOUND && namesOnlyAStack()) {
+        throw new CommandFailed(
+            "%s is a stack, not a service; to revert its last deployment, run 'skep undo --stack %s'"
+                .formatted(service, service),
+            NOT_FOUND);
+      }
+      throw failure;
+    }
+  }
+
+  private boolean namesOnlyAStack() {
+    try (ApiClient apiClient = apiClientOptions.connect()) {
+      KnownServices known = KnownServices.of(apiClient);
+      return !known.ofStack(service).isEmpty()
+          && known.all().stream().noneMatch(each -> each.name().equals(service));
+    } catch (CommandFailed _) {
+      return false;
     }
   }
 

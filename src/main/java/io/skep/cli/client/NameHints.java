@@ -1,0 +1,79 @@
+package io.skep.cli.client;
+
+import io.skep.model.Spelling;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Adds to the error for an unknown service, stack or node the name that was probably meant. */
+public final class NameHints {
+  private static final int NOT_FOUND = 404;
+
+  /** The daemon's error, perhaps with a remark on history that is not kept. */
+  private static final Pattern UNKNOWN =
+      Pattern.compile("(service|stack|node) (\\S+) not found( \\(what .*\\))?");
+
+  private NameHints() {}
+
+  /** Returns the message of a failure, with a hint if the daemon has not found a name. */
+  public static String message(CommandFailed failure, ApiClientOptions options) {
+    String message = String.valueOf(failure.getMessage());
+    Matcher unknown = UNKNOWN.matcher(message);
+    if (failure.status() != NOT_FOUND || !unknown.matches()) {
+      return message;
+    }
+    String name = unknown.group(2);
+    try (ApiClient client = options.connect()) {
+      return message
+          + switch (unknown.group(1)) {
+            case "service" -> forService(KnownServices.of(client), name);
+            case "stack" -> hint(name, KnownServices.of(client).meantStack(name));
+            default -> forNode(client, name);
+          };
+    } catch (CommandFailed _) {
+      return message;
+    }
+  }
+
+  /** Returns the hint for a name that may be of a service or a stack; empty if there is none. */
+  public static String forServiceOrStack(ApiClient client, String name) {
+    try {
+      return forServiceOrStack(KnownServices.of(client), name);
+    } catch (CommandFailed _) {
+      return "";
+    }
+  }
+
+  static String forServiceOrStack(KnownServices known, String name) {
+    return hint(name, known.meantService(name).or(() -> known.meantStack(name)));
+  }
+
+  private static String forService(KnownServices known, String name) {
+    return known.ofStack(name).stream()
+        .findFirst()
+        .map(
+            first ->
+                "; %s is a stack, so name one of its services, such as %s"
+                    .formatted(name, first.name()))
+        .orElseGet(() -> hint(name, known.meantService(name)));
+  }
+
+  private static String forNode(ApiClient client, String name) {
+    return hint(
+        name,
+        Spelling.meant(
+            name,
+            client
+                .get("/nodes")
+                .valueStream()
+                .map(node -> node.at("/Description/Hostname").asText())
+                .toList()));
+  }
+
+  private static String hint(String asked, Optional<String> meant) {
+    return meant
+        .filter(name -> !name.isEmpty() && !name.equals(asked))
+        .map(name -> "; did you mean " + name + "?")
+        .orElse("");
+  }
+}
