@@ -1,6 +1,7 @@
 package io.skep.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.display.OutputExcerpt;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -10,9 +11,10 @@ import java.util.List;
 public final class TaskLines {
   private TaskLines() {}
 
-  /** Prints at most so many of a task's last lines; returns whether these are all that are kept. */
+  /** Prints at most so many of a task's lines; returns whether these are all that are kept. */
   public static boolean print(PrintWriter out, String indent, JsonNode task, int most) {
-    List<JsonNode> lines = task.path("lines").valueStream().toList();
+    List<String> lines =
+        task.path("lines").valueStream().map(line -> line.path("text").asText()).toList();
     out.println(
         "%sLast output of %s on %s (%s%s)%s"
             .formatted(
@@ -22,12 +24,12 @@ public final class TaskLines {
                 Moment.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
                 task.path("error").asText().isEmpty() ? "" : ", " + task.path("error").asText(),
                 lines.isEmpty() ? ": none, " + task.path("note").asText("it wrote nothing") : ":"));
+    OutputExcerpt excerpt = OutputExcerpt.of(lines, most);
+    excerpt.error().ifPresent(line -> quote(out, indent, line));
     if (lines.size() > most || task.path("cut").asBoolean()) {
       out.println(indent + "  ...");
     }
-    lines
-        .subList(Math.max(0, lines.size() - most), lines.size())
-        .forEach(line -> quote(out, indent, line.path("text").asText()));
+    excerpt.tail().forEach(line -> quote(out, indent, line));
     List<String> check = task.path("healthCheck").asText("").lines().toList();
     if (!check.isEmpty()) {
       out.println(indent + "Its failing health check:");
