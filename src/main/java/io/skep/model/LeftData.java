@@ -13,13 +13,24 @@ public record LeftData(String volume, NodeId node, String hostname, String why, 
   /** How the reason begins if the spec of the task rules the node out. */
   public static final String EXCLUDED = "excluded by ";
 
-  /** Returns the sentence that tells users of these volumes. */
+  /**
+   * Returns the sentence that tells users of these volumes. A slot that goes back to a copy is not
+   * said to lack its data, as that copy may be the one that its users want.
+   */
   public static String words(List<LeftData> all) {
+    boolean goesBack = all.stream().allMatch(LeftData::olderCopy);
     return all.stream()
         .map(
             each ->
-                "volume %s is on %s (%s)".formatted(each.volume, each.hostname, each.why)
-                    + (each.olderCopy ? " and an older copy is used" : ""))
-        .collect(Collectors.joining(", ", "starts without its data: ", ""));
+                "volume %s %s on %s (%s)"
+                        .formatted(each.volume, goesBack ? "stays" : "is", each.hostname, each.why)
+                    + (each.olderCopy && !goesBack ? " and an older copy is used" : ""))
+        .collect(
+            Collectors.joining(
+                ", ",
+                goesBack
+                    ? "goes back to an earlier copy of its data; what it has since written to "
+                    : "starts without its data: ",
+                ""));
   }
 }

@@ -208,7 +208,9 @@ final class DataLawsTest extends LawBench {
 
     swarm.availability(other, "drain");
     runsOn(home);
-    assertThat(warnings().getLast()).endsWith("is on n2 (drained) and an older copy is used");
+    assertThat(warnings().getLast())
+        .isEqualTo(
+            "goes back to an earlier copy of its data; what it has since written to volume data-1 stays on n2 (drained)");
   }
 
   @Test
