@@ -147,7 +147,7 @@ final class PrintedNamesTest {
   @Test
   void aNameThatWasUsedTwiceLeadsToBoth() {
     String note = daemon.skep("history", "service", "web").err().strip();
-    assertThat(note).startsWith("This is the newest object called web.");
+    assertThat(note).startsWith("Note: to ask about an earlier object called web, give its ID");
     assertThat(skep("why", note.substring(note.lastIndexOf(' ') + 1)))
         .startsWith("service web: REMOVED");
   }

@@ -37,7 +37,6 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      apiClient.noteNamesakes(name, spec.commandLine().getErr());
       String path = "/skep/v1/history/" + UrlText.encode(kind) + "/" + UrlText.encode(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -46,6 +45,7 @@ public final class HistoryCommand implements Callable<Integer> {
         apiClient.forEach(reveal.in(path), event -> out.println(EventLine.of(event)));
       }
       out.flush();
+      apiClient.noteNamesakes(name, spec.commandLine().getErr());
       return 0;
     }
   }

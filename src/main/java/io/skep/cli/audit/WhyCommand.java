@@ -61,7 +61,6 @@ public final class WhyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      apiClient.noteNamesakes(id, spec.commandLine().getErr());
       JsonNode chain = chain(apiClient);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -73,6 +72,7 @@ public final class WhyCommand implements Callable<Integer> {
         chain.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
+      apiClient.noteNamesakes(id, spec.commandLine().getErr());
       return 0;
     }
   }

@@ -51,7 +51,7 @@ public final class ApiClient implements AutoCloseable {
   private final DockerHttpClient client;
   private boolean isEngine;
   private @Nullable Consumer<String> onStale;
-  private Consumer<String> onEarlier = ids -> {};
+  private volatile String earlierIds = "";
 
   private ApiClient(Endpoint host, Duration silence) {
     this.host = host;
@@ -99,15 +99,14 @@ public final class ApiClient implements AutoCloseable {
     onStale = listener;
   }
 
-  /** Says from now on if other objects had the name that a request has asked for. */
+  /** Prints a note if the responses so far said that earlier objects had the name asked for. */
   public void noteNamesakes(String name, PrintWriter err) {
-    onEarlier =
-        ids -> {
-          err.println(
-              "This is the newest object called %s. For an earlier one, give its ID: %s"
-                  .formatted(name, ids.replace(",", ", ")));
-          err.flush();
-        };
+    if (!earlierIds.isEmpty()) {
+      err.println(
+          "Note: to ask about an earlier object called %s, give its ID: %s"
+              .formatted(name, earlierIds.replace(",", ", ")));
+      err.flush();
+    }
   }
 
   /** Sends a GET request and returns the JSON of the response. */
@@ -283,7 +282,7 @@ public final class ApiClient implements AutoCloseable {
     }
     try {
       Response response = client.execute(request.build());
-      Optional.ofNullable(response.getHeader(EARLIER)).ifPresent(onEarlier);
+      Optional.ofNullable(response.getHeader(EARLIER)).ifPresent(ids -> earlierIds = ids);
       if (onStale != null) {
         Optional.ofNullable(response.getHeader(STALE)).ifPresent(onStale);
       }

@@ -65,7 +65,6 @@ public final class RevisionsCommand implements Callable<Integer> {
     }
     try (ApiClient apiClient = apiClientOptions.connect()) {
       RevisionPages pages = new RevisionPages(apiClient, service, reveal);
-      apiClient.noteNamesakes(service, spec.commandLine().getErr());
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         apiClient.print(pages.path(before, limit, folds()), out);
@@ -73,6 +72,7 @@ public final class RevisionsCommand implements Callable<Integer> {
         printTable(pages, out);
       }
       out.flush();
+      apiClient.noteNamesakes(service, spec.commandLine().getErr());
       return 0;
     }
   }
