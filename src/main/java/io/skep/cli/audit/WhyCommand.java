@@ -1,10 +1,10 @@
 package io.skep.cli.audit;
 
-import io.skep.cli.client.NameHints;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.NameHints;
 import io.skep.cli.doctor.NoLeader;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
@@ -78,10 +78,10 @@ public final class WhyCommand implements Callable<Integer> {
   }
 
   private static void print(PrintWriter out, JsonNode story) {
-    out.println(headline(story));
+    out.println(Moment.inSentence(headline(story)));
     for (JsonNode line : story.path("because")) {
       String time = Moment.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
-      out.println("  " + time + "  " + line.path("text").asText());
+      out.println("  " + time + "  " + Moment.inSentence(line.path("text").asText()));
     }
   }
 

@@ -150,7 +150,10 @@ final class DeploymentWatch {
   private void say(String subject, String line) {
     if (!line.equals(said.put(subject, line))) {
       Instant now = Instant.now();
-      out.println(Moment.brief(now.toString(), now, ZoneId.systemDefault()) + "  " + line);
+      out.println(
+          Moment.brief(now.toString(), now, ZoneId.systemDefault())
+              + "  "
+              + Moment.inSentence(line));
     }
   }
 

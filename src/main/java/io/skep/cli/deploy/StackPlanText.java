@@ -2,6 +2,7 @@ package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.output.ApprovalNote;
+import io.skep.cli.output.Moment;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +132,7 @@ final class StackPlanText {
           "no node for "
               + tasks(service.path("pending").size())
               + ": "
-              + service.at("/pending/0/error").asText());
+              + Moment.inSentence(service.at("/pending/0/error").asText()));
     }
     details.stream().filter(line -> !line.isEmpty()).forEach(line -> out.println(DETAIL + line));
   }

@@ -3,6 +3,7 @@ package io.skep.cli.doctor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Moment;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -80,7 +81,7 @@ record HealthLines(PrintWriter out, ApiClient api) {
   }
 
   private void line(String label, String text) {
-    out.printf("%-12s %s%n", label, text);
+    out.printf("%-12s %s%n", label, Moment.inSentence(text));
   }
 
   static String verdict(JsonNode judged) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -50,7 +51,7 @@ record ServiceVerdicts(ArrayNode services) {
 
   void print(PrintWriter out, ApiClient api, boolean asSentence) {
     if (asSentence) {
-      out.println(HealthLines.verdict(services.get(0)));
+      out.println(Moment.inSentence(HealthLines.verdict(services.get(0))));
     } else {
       printTable(out);
     }
@@ -66,7 +67,7 @@ record ServiceVerdicts(ArrayNode services) {
             table.add(
                 each.path("name").asText(),
                 each.at("/health/state").asText(),
-                each.at("/health/reason").asText()));
+                Moment.inSentence(each.at("/health/reason").asText())));
     table.print(out);
   }
 }

@@ -15,7 +15,7 @@ public final class EventLine {
             Moment.whole(event.path("time").asText()),
             Columns.padded(told.path("by").asText(), 16),
             Columns.padded(told.path("subject").asText(), 28),
-            told.path("what").asText())
+            Moment.inSentence(told.path("what").asText()))
         .stripTrailing();
   }
 }

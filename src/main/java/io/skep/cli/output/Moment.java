@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Formats times for people: in the local time zone, to the second. */
 public final class Moment {
@@ -14,7 +15,23 @@ public final class Moment {
   private static final DateTimeFormatter OF_TODAY =
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
+  /** A time after a preposition, but not the argument of an option or of {@code skep at}. */
+  private static final Pattern IN_SENTENCE =
+      Pattern.compile(
+          "(?<!skep)( (?:at|until|since|from|before) )(\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z)");
+
   private Moment() {}
+
+  /** Returns a sentence of the daemon, whose times are in UTC, with local times. */
+  public static String inSentence(String sentence) {
+    return inSentence(sentence, Instant.now(), ZoneId.systemDefault());
+  }
+
+  static String inSentence(String sentence, Instant now, ZoneId zone) {
+    return IN_SENTENCE
+        .matcher(sentence)
+        .replaceAll(found -> found.group(1) + brief(found.group(2), now, zone));
+  }
 
   /** Returns date and time; text that is not a time is returned unchanged. */
   public static String whole(String time) {

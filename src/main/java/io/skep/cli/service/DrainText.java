@@ -2,6 +2,7 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.output.Moment;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,7 +75,7 @@ final class DrainText {
   /** Prints a line for each task that has got further since the last call. */
   void changes(JsonNode progress) {
     for (JsonNode task : progress.path("tasks")) {
-      String reason = task.path("reason").asText();
+      String reason = Moment.inSentence(task.path("reason").asText());
       String phase = task.path("phase").asText();
       String words =
           switch (phase) {

@@ -58,7 +58,7 @@ public final class ExplainCommand implements Callable<Integer> {
         "%s: %s%s%n",
         answer.path("name").asText(),
         answer.path("state").asText().toUpperCase(Locale.ROOT),
-        answer.has("error") ? "  " + answer.path("error").asText() : "");
+        answer.has("error") ? "  " + Moment.inSentence(answer.path("error").asText()) : "");
     if (answer.has("schedule")) {
       out.println(nextRun(answer.path("schedule")));
     }

@@ -2,6 +2,7 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.output.ApprovalNote;
+import io.skep.cli.output.Moment;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 
@@ -64,7 +65,8 @@ final class PlanText {
         out.printf(
             "slot %s waits: %s%n",
             task.path("slot") + mark(task),
-            task.path("error").asText() + (task.has("canary") ? "; it would be rolled back" : ""));
+            Moment.inSentence(task.path("error").asText())
+                + (task.has("canary") ? "; it would be rolled back" : ""));
       }
       kept += task.path("action").asText().equals("keep") ? 1 : 0;
     }

@@ -1,6 +1,7 @@
 package io.skep.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
@@ -32,7 +33,8 @@ final class VolumeText {
               .collect(Collectors.joining(", ")));
       volume
           .path("problems")
-          .forEach(each -> problems.add(name + ": " + PlainText.line(each.asText())));
+          .forEach(
+              each -> problems.add(name + ": " + PlainText.line(Moment.inSentence(each.asText()))));
     }
     table.print(out);
     if (!problems.isEmpty()) {
