@@ -193,13 +193,13 @@ final class ImageChoice {
           image.service(),
           "the managers have different images %s; that of %s is the newest".formatted(name, host));
     }
-    if ((ImageName.registry(name).isEmpty() && !build.image().pulled()) || image.shunsRegistry()) {
-      remarks.note(
-          image.service(), "the image is %s of %s, pinned by its ID".formatted(name, host));
-    } else {
+    if ((!ImageName.registry(name).isEmpty() || build.image().pulled()) && !image.shunsRegistry()) {
       remarks.warn(
           image.service(),
           "%s, so the image is that of %s, pinned by its ID".formatted(reason, host));
+    } else if (!isFresh) { // The user knows where an image comes from that was just built.
+      remarks.note(
+          image.service(), "the image is %s of %s, pinned by its ID".formatted(name, host));
     }
     return new Pin(
         new PinnedImage(name, build.image().id()),
