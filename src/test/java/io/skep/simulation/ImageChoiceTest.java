@@ -101,16 +101,29 @@ final class ImageChoiceTest {
     bench.build("m1", ONE);
     stacks.deploy(SHOP);
     bench.build("m1", TWO);
-    assertThat(warnings(SHOP)).doesNotContain("brings back");
+    assertThat(warnings(SHOP)).doesNotContain("its image changes");
     stacks.deploy(stacks.undo(stacks.deploy(SHOP)));
     assertThat(planned(SHOP)).isEqualTo("no change");
     assertThat(warnings(SHOP)).contains("it keeps its image, as shop:latest on m1 was rolled back");
 
     bench.build("m1", TWO);
     assertThat(planned(SHOP)).isEqualTo(TWO.reference());
-    assertThat(warnings(SHOP)).contains("brings back a build that was rolled back");
+    assertThat(warnings(SHOP))
+        .contains(
+            "its image changes, because the name shop:latest on m1 points to a build that was rolled back",
+            "'docker tag " + ONE.tag() + " shop:latest'");
     bench.build("m1", ONE);
-    assertThat(warnings(SHOP)).doesNotContain("brings back");
+    assertThat(warnings(SHOP)).doesNotContain("its image changes");
+  }
+
+  @Test
+  void theSourceOfAnImageIsNotedUnlessItWasJustBuilt() {
+    bench.build("m1", ONE);
+    assertThat(warnings(SHOP)).contains("the image is shop:latest of m1");
+    bench.built.add("shop");
+    bench.builder = stacks.node("m1").value();
+    assertThat(planned(SHOP)).isEqualTo(ONE.reference());
+    assertThat(warnings(SHOP)).doesNotContain("the image is");
   }
 
   /** The running task was stopped for a tag that the registry had just denied. */

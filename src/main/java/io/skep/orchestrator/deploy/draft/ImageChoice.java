@@ -182,11 +182,11 @@ final class ImageChoice {
           "the image %s is built for %s (expected: %s, as its nodes are)"
               .formatted(name, build.image().platform().words(), String.join(" or ", misfits)));
     }
-    if (!earlier.isEmpty()) {
+    if (before != null && !earlier.isEmpty()) {
       remarks.warn(
           image.service(),
-          "this brings back a build that was rolled back or replaced, as %s on %s still names it; build again if you do not want it"
-              .formatted(name, host));
+          "its image changes, because the name %s on %s points to a build that was rolled back or replaced. To keep the running image, first run 'docker tag %s %s' there; to release newer code, build again"
+              .formatted(name, host, before.image().tag(), name));
     }
     if (!isFresh && image.builds().hasRival(build)) {
       remarks.warn(
