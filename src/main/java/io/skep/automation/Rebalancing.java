@@ -12,6 +12,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
@@ -89,7 +90,16 @@ public record Rebalancing(
     }
     return isNamed || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
         ? Optional.empty()
-        : Optional.of("its data would stay behind; name it to move it anyway");
+        : Optional.of(dataAdvice(spec));
+  }
+
+  /** A move takes local volumes along, but not the files of a bind mount. */
+  private static String dataAdvice(ServiceSpec spec) {
+    TaskSpec template = spec.taskTemplate();
+    return "its data would stay behind"
+        + (template == null || LocalVolumes.of(template).isEmpty()
+            ? ""
+            : "; 'skep data move' moves a task together with its volumes");
   }
 
   /** A cluster volume follows its task. */

@@ -29,7 +29,7 @@ final class RebalancingTest {
 
   @ParameterizedTest
   @CsvSource({
-    ",false,its data would stay behind; name it to move it anyway",
+    ",false,its data would stay behind; 'skep data move' moves a task together with its volumes",
     ",true,''",
     "freely,false,''",
     "never,true,it has the label io.skep.data.move=never"
