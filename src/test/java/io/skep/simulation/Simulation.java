@@ -80,7 +80,7 @@ public final class Simulation {
   }
 
   /** Returns the metadata for a user's command. */
-  Meta user() {
+  public Meta user() {
     return new Meta(
         clock.instant(), Principal.user("root", 0), Cause.command(ids.next(), "a test"));
   }

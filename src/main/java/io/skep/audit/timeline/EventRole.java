@@ -28,6 +28,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What an event means to somebody who looks for the cause of an incident. */
 public enum EventRole {
@@ -84,9 +85,17 @@ public enum EventRole {
           case RequestServed served ->
               !served.kind().startsWith("dashboard")
                   && !served.kind().equals("build-session")
-                  && !(BuildTag.matches(served.name()) && served.action().matches("tag|remove"));
+                  && !isPartOfBuild(served);
           default -> !isStep(logged);
         };
+  }
+
+  /** Whether the request is about a temporary tag. The details of a tagging have the new name. */
+  private static boolean isPartOfBuild(RequestServed served) {
+    return served.kind().equals("image")
+        && served.action().matches("build|tag|remove")
+        && Stream.concat(Stream.of(served.name()), served.details().stream())
+            .anyMatch(text -> BuildTag.isTemporary(text.substring(text.lastIndexOf(' ') + 1)));
   }
 
   private static boolean isStep(LoggedEvent logged) {

@@ -21,6 +21,9 @@ public final class BuildTag {
   private static final Pattern NAME =
       Pattern.compile(".*:" + PREFIX + "(\\d{1,12})-[0-9a-f]{12}-[0-9a-f]{8}");
 
+  /** Begins the name under which the command of 0.4.0 holds an image during a build. */
+  private static final String SPARE_PREFIX = "skep-before-build:";
+
   private BuildTag() {}
 
   /** Returns the ID for the builds of a new command. */
@@ -42,6 +45,11 @@ public final class BuildTag {
   /** Whether this is such a name. */
   public static boolean matches(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** Whether the build of any release gives this name to an image for a while. */
+  public static boolean isTemporary(String name) {
+    return matches(name) || name.startsWith(SPARE_PREFIX);
   }
 
   /** Whether this is such a name, of a command that began before that time. */

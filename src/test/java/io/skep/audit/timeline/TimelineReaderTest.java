@@ -7,10 +7,14 @@ import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.history.EventSight;
 import io.skep.audit.timeline.TimelineReader.Entry;
 import io.skep.audit.timeline.TimelineReader.Page;
+import io.skep.entity.request.RequestServed;
 import io.skep.model.NodeId;
+import io.skep.model.image.BuildTag;
 import io.skep.simulation.Simulation;
 import io.skep.testdata.Specs;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -71,5 +75,41 @@ final class TimelineReaderTest {
         .containsExactly("service s1", "service s0");
     assertThat(after(begin).latest(begin - 1, true).entries()).isEmpty();
     assertThat(after(begin).actions(begin - 1).entries()).isEmpty();
+  }
+
+  @Test
+  void theTemporaryTagsOfABuildAreNoActions() {
+    long begin = index();
+    String build = BuildTag.of("shop", BuildTag.newId(Instant.EPOCH, new Random(1)));
+    served("build", build);
+    served("tag", build, "repo shop:latest");
+    served("remove", build);
+    served("tag", "shop:latest", "repo skep-before-build:1");
+    served("remove", "skep-before-build:1");
+    served("remove", "mine:1");
+    assertThat(after(begin).latest(index(), false).entries())
+        .extracting(Entry::subject)
+        .containsExactly("image mine:1");
+  }
+
+  private void served(String action, String image, String... details) {
+    swarm
+        .commands()
+        .request(
+            "served" + index(),
+            new RequestServed(
+                action,
+                "image",
+                image,
+                "",
+                "",
+                "",
+                "",
+                List.of(details),
+                node.value(),
+                Instant.EPOCH,
+                200,
+                null),
+            swarm.user());
   }
 }
