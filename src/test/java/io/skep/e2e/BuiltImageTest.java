@@ -74,7 +74,9 @@ final class BuiltImageTest {
   /** The second deployment said "needs no change", and the old code kept running. */
   private static void rebuilds(Shop shop) throws IOException {
     shop.build("one");
-    shop.deploy("shop").orThrow();
+    assertThat(shop.deploy("shop").orThrow())
+        .contains("image shop:latest\n")
+        .doesNotContain("@sha256:", "reach their nodes");
     assertThat(shop.deploy("shop").orThrow()).contains("needs no change");
     shop.build("two");
     assertThat(shop.deploy("shop").orThrow())
@@ -132,10 +134,10 @@ final class BuiltImageTest {
     assertThat(as(token, shop.deploying("b", "b-" + reference)).out())
         .contains("no node has the image b-" + pinned);
     assertThat(as(token, shop.deploying("b", "shop", "--dry-run")).orThrow())
-        .doesNotContain("-skep-");
+        .doesNotContain("pinned by its ID");
     shop.host().docker().ok("tag", "shop", "b-shop");
     assertThat(as(token, shop.deploying("b", "b-shop")).orThrow())
-        .contains("image b-shop:latest-skep-");
+        .contains("image b-shop:latest\n", "pinned by its ID");
   }
 
   private static Ran as(String token, ProcessBuilder command) {

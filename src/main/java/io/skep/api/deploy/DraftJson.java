@@ -14,7 +14,9 @@ import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.LeftData;
 import io.skep.model.display.Masking;
+import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackReading;
 import io.skep.model.stack.WarningGroup;
@@ -156,7 +158,11 @@ public record DraftJson(Draft draft, Masking masking) {
       return "";
     }
     if (step.from() == null) {
-      return "image " + to.spec().image();
+      String image = to.spec().image();
+      return "image "
+          + PinnedImage.of(image)
+              .map(PinnedImage::name)
+              .orElseGet(() -> ImageName.withoutDigest(image));
     }
     List<Difference> differences = differences(step);
     if (!differences.isEmpty()) {

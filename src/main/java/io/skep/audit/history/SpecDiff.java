@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.container.ImageName;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,7 +27,7 @@ public final class SpecDiff {
   /** Returns the image in the spec of a service. */
   static String image(JsonNode spec) {
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("(none)");
-    return "image " + image.replaceFirst("@sha256:.*", "");
+    return "image " + ImageName.withoutDigest(image);
   }
 
   private void compare(String path, JsonNode from, JsonNode to) {

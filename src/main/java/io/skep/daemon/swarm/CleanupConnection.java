@@ -16,6 +16,7 @@ import io.skep.model.Principal;
 import io.skep.model.image.DiskUse;
 import io.skep.model.image.LocalImage;
 import io.skep.model.image.PulledImage;
+import io.skep.model.spec.container.ImageName;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import java.io.IOException;
@@ -122,8 +123,7 @@ public final class CleanupConnection implements CleanupSwarm {
     String id = ids.next();
     Instant now = clock.instant();
     // Without its digest, as users search for it.
-    List<String> names =
-        image.references().stream().map(name -> name.replaceFirst("@.*", "")).toList();
+    List<String> names = image.references().stream().map(ImageName::withoutDigest).toList();
     List<String> details =
         new ArrayList<>(
             List.of(

@@ -24,6 +24,11 @@ public final class ImageName {
     return familiar(name).replaceFirst("(:[^:/@]*)?(@.*)?$", "");
   }
 
+  /** The name without its digest. */
+  public static String withoutDigest(String name) {
+    return name.replaceFirst("@.*", "");
+  }
+
   /** Whether the name has a tag or a digest. */
   public static boolean isTagged(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;
