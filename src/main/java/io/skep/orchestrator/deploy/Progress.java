@@ -100,7 +100,8 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
       return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
     }
     if (current.changes() && !ImageSteps.open(rollout.deployment()).isEmpty()) {
-      return new Progress(step, Stage.WAITING, "for images to reach their nodes");
+      boolean isOnlyNode = rollout.view().nodes().size() == 1; // It only tags its own images.
+      return new Progress(step, Stage.WAITING, isOnlyNode ? "" : "for images to reach their nodes");
     }
     List<ContainerStep> stopping = new TakeOverSteps(rollout).open(TakeOverSteps.Phase.STOP);
     if (current.changes() && !stopping.isEmpty()) {
