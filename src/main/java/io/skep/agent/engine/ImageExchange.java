@@ -68,6 +68,10 @@ public interface ImageExchange {
    */
   Source open(PinnedImage image, boolean exported) throws IOException;
 
-  /** Prepares to load an image; refuses one of another platform, or for which there is no room. */
+  /**
+   * Prepares to load an image; refuses one of another platform.
+   *
+   * @throws NoRoomException if the disk is too full for it
+   */
   Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException;
 }

@@ -29,20 +29,45 @@ record CleanupRound(
     Supplier<DiskUse> disk) {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupRound.class);
 
-  /** Returns why the disk is still full; empty if it is not. */
+  /** Cleans a disk that is full. Returns why it is still full; empty if it is not. */
   Optional<String> run(Instant now) throws InterruptedException {
-    Set<String> inUse = store.inUse();
-    store.pinned().stream()
-        .filter(image -> image.isOnlyPinned() && images.ledger().get(image.id()).isEmpty())
-        .forEach(image -> images.ledger().pulled(image, image.tags().getFirst(), true, now));
-    images.ledger().seenInUse(inUse, now);
+    Set<String> inUse = updateLedger(now);
     try {
-      return settings.rule().isFull(disk.get()) ? ifFull(clean(inUse)) : Optional.empty();
+      return settings.rule().isFull(disk.get())
+          ? ifFull("no image may be removed " + clean(inUse, 0))
+          : Optional.empty();
     } catch (IOException e) {
       return ifFull("no image is removed without an answer from the leader: " + e.getMessage());
     } finally {
       images.ledger().save();
     }
+  }
+
+  /**
+   * Cleans the disk, however full it is, until this many bytes are available. Returns what to tell
+   * the user if the room still does not suffice.
+   */
+  String makeRoom(long bytes, Instant now) throws InterruptedException {
+    Set<String> inUse = updateLedger(now);
+    try {
+      return "the image cleanup has removed what it may, and keeps the other images "
+          + clean(inUse, bytes);
+    } catch (IOException e) {
+      return "the image cleanup removes nothing without an answer from the leader: "
+          + e.getMessage();
+    } finally {
+      images.ledger().save();
+    }
+  }
+
+  /** Enters new pinned images and the present uses. Returns the ids of the images in use. */
+  private Set<String> updateLedger(Instant now) {
+    Set<String> inUse = store.inUse();
+    store.pinned().stream()
+        .filter(image -> image.isOnlyPinned() && images.ledger().get(image.id()).isEmpty())
+        .forEach(image -> images.ledger().pulled(image, image.tags().getFirst(), true, now));
+    images.ledger().seenInUse(inUse, now);
+    return inUse;
   }
 
   private Optional<String> ifFull(String why) {
@@ -52,7 +77,7 @@ record CleanupRound(
   }
 
   /** Returns why the other images stay. */
-  private String clean(Set<String> inUse) throws IOException, InterruptedException {
+  private String clean(Set<String> inUse, long room) throws IOException, InterruptedException {
     Map<String, String> parents = store.parents();
     List<Candidate> left = candidates(Set.copyOf(parents.values()), inUse);
     int unknown = Math.max(0, parents.size() - left.size());
@@ -66,7 +91,7 @@ record CleanupRound(
                 settings.keep()));
     String refusal = "";
     Candidate next;
-    while ((next = settings.rule().next(disk.get(), left, needed).orElse(null)) != null) {
+    while ((next = settings.rule().next(disk.get(), room, left, needed).orElse(null)) != null) {
       try {
         if (!remove(next)) {
           needed.add(next.image().id());
@@ -81,7 +106,7 @@ record CleanupRound(
       left.remove(next);
     }
     List<Verdict> verdicts = left.stream().map(each -> each.verdict(needed)).toList();
-    return ("no image may be removed (used by containers: %d, needed by services: %d, not Skep's: %d)."
+    return ("(used by containers: %d, needed by services: %d, not Skep's: %d)."
             + " See \"docker system df\" and docs/nodes.md%s")
         .formatted(
             Collections.frequency(verdicts, Verdict.IN_USE),

@@ -4,8 +4,10 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.ImageExchange.Source;
+import io.skep.agent.engine.NoRoomException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
+import io.skep.model.image.DiskUse;
 import io.skep.model.image.PinnedImage;
 import io.skep.protocol.ImageCargo;
 import java.io.DataInputStream;
@@ -46,6 +48,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private static final Duration LONGEST_EXPORT = Duration.ofMinutes(10);
 
   private final Engine engine;
+  private final NodeImages images;
 
   /**
    * The images whose last transfer failed midway. Their files may have been misread, so they are
@@ -54,8 +57,9 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
 
   /** Creates it for a node's engine. */
-  public ImageCarrier(Engine engine) {
+  public ImageCarrier(Engine engine, NodeImages images) {
     this.engine = engine;
+    this.images = images;
   }
 
   @Override
@@ -136,7 +140,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     try (Stall stall = new Stall(PATIENCE)) {
       stall.guard(
           () -> {
-            try (ImageExchange.Load load = exchange().load(cargo.image(), config, layers)) {
+            try (ImageExchange.Load load = beginLoad(cargo.image(), config, layers, stall)) {
               for (Layer layer : layers) {
                 out.writeBoolean(load.missing().contains(layer));
               }
@@ -146,8 +150,38 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
               load.finish();
             }
           });
+    } catch (NoRoomException e) {
+      throw e; // The cleanup has run, and the message says so.
+    } catch (IOException e) {
+      // Layers can unpack to more than was expected. The room is for the next attempt.
+      throw DiskUse.isOutOfSpace(String.valueOf(e.getMessage()))
+          ? new IOException(e.getMessage() + "; " + images.makeRoom(NodeImages.UNKNOWN_SIZE), e)
+          : e;
     }
     out.writeBoolean(true);
+  }
+
+  /**
+   * Begins to load an image, after a cleanup if it lacks room. The cleanup may remove layers that
+   * the image shares, so it runs again whenever the image needs more room than before.
+   */
+  private ImageExchange.Load beginLoad(
+      PinnedImage image, byte[] config, List<Layer> layers, Stall stall) throws IOException {
+    long requested = 0;
+    String cleanup = "";
+    while (true) {
+      try {
+        return exchange().load(image, config, layers);
+      } catch (NoRoomException e) {
+        if (e.bytes() <= requested) {
+          throw new NoRoomException(e.getMessage() + "; " + cleanup, e.bytes());
+        }
+        requested = e.bytes();
+        stall.suspend(); // The cleanup has its own deadline.
+        cleanup = images.makeRoom(requested);
+        stall.allow(PATIENCE);
+      }
+    }
   }
 
   private static void take(

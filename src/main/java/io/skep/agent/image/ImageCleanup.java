@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link CleanupRound} at an interval and after pulls. Exists only if it is switched on. */
+/**
+ * Runs a {@link CleanupRound} at an interval, after pulls, and when an image lacks room. Exists
+ * only if it is switched on.
+ */
 public final class ImageCleanup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCleanup.class);
 
@@ -36,6 +39,10 @@ public final class ImageCleanup implements AutoCloseable {
   private volatile Optional<String> trouble = Optional.empty();
   private volatile boolean closed;
 
+  private interface RoundWork {
+    Optional<String> run(CleanupRound round) throws InterruptedException;
+  }
+
   /** Starts it; the first round is after one interval. */
   public ImageCleanup(
       CleanupSettings settings,
@@ -49,6 +56,7 @@ public final class ImageCleanup implements AutoCloseable {
     this.swarm = swarm;
     this.clock = clock;
     images.onGrowth(due::release);
+    images.onLackOfRoom(this::makeRoom);
     var _ = calls.free(this::watch);
     var _ = calls.free(this::rounds);
   }
@@ -62,16 +70,8 @@ public final class ImageCleanup implements AutoCloseable {
     while (!closed) {
       var _ = due.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS);
       due.drainPermits();
-      Optional<String> found;
-      try {
-        found = swarm.isMember() ? calls.run(ROUND, this::round).get() : Optional.empty();
-      } catch (ExecutionException e) {
-        Throwable why = e.getCause();
-        found =
-            Optional.of(
-                "Old images are not removed: "
-                    + (why instanceof EngineException known ? known.words() : why));
-      }
+      Optional<String> found =
+          swarm.isMember() ? inTurn(round -> round.run(clock.instant())) : Optional.empty();
       if (trouble.isEmpty() && !closed) {
         found.ifPresent(words -> LOG.warn("{}", words));
       }
@@ -80,7 +80,23 @@ public final class ImageCleanup implements AutoCloseable {
     return null;
   }
 
-  private Optional<String> round() throws InterruptedException {
+  private String makeRoom(long bytes) throws InterruptedException {
+    return inTurn(round -> Optional.of(round.makeRoom(bytes, clock.instant()))).orElseThrow();
+  }
+
+  /** Runs a round after any that is under way. Returns its words, or why it could not be run. */
+  private Optional<String> inTurn(RoundWork work) throws InterruptedException {
+    try {
+      return calls.run(ROUND, () -> onDisk(work)).get();
+    } catch (ExecutionException e) {
+      Throwable why = e.getCause();
+      return Optional.of(
+          "Old images are not removed: "
+              + (why instanceof EngineException known ? known.words() : why));
+    }
+  }
+
+  private Optional<String> onDisk(RoundWork work) throws InterruptedException {
     File folder = settings.path().or(store::directory).map(Path::toFile).orElse(null);
     if (folder == null || folder.getTotalSpace() == 0) {
       return Optional.of(
@@ -90,7 +106,7 @@ public final class ImageCleanup implements AutoCloseable {
     }
     Supplier<DiskUse> disk =
         () -> new DiskUse(folder.getTotalSpace() - folder.getFreeSpace(), folder.getUsableSpace());
-    return new CleanupRound(settings, images, store, swarm, disk).run(clock.instant());
+    return work.run(new CleanupRound(settings, images, store, swarm, disk));
   }
 
   /** Loading or tagging an image under its own name may leave no trace but an event. */

@@ -20,11 +20,24 @@ import org.slf4j.LoggerFactory;
 public final class NodeImages {
   private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
 
+  /** For an image of unknown size, the cleanup removes all that it may. */
+  static final long UNKNOWN_SIZE = Long.MAX_VALUE;
+
+  private static final String CLEANUP_OFF =
+      "the image cleanup is off: set skep.image-cleanup.enabled = on on that node to have old"
+          + " images removed";
+
   private final Optional<ImageStore> store;
   private final PullLedger ledger;
   private final InstantSource clock;
   private final RemovalGate gate = new RemovalGate();
   private volatile Runnable grown = () -> {};
+  private volatile RoomMaker roomMaker = _ -> CLEANUP_OFF;
+
+  /** Removes images for {@link #makeRoom}. */
+  interface RoomMaker {
+    String makeRoom(long bytes) throws InterruptedException;
+  }
 
   /** Reads what the daemon with this data directory has pulled before. */
   public NodeImages(Optional<ImageStore> store, Path dataDir, InstantSource clock) {
@@ -110,7 +123,24 @@ public final class NodeImages {
     }
   }
 
-  /** Sets what runs when a pull has taken space, or has found none. */
+  /**
+   * Has the cleanup, if it is on, remove images until this many bytes are available, and waits for
+   * it. Returns what to add to the error if the room still does not suffice.
+   */
+  String makeRoom(long bytes) {
+    try {
+      return roomMaker.makeRoom(bytes);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unavailable("interrupted while old images are removed", e);
+    }
+  }
+
+  void onLackOfRoom(RoomMaker cleanup) {
+    roomMaker = cleanup;
+  }
+
+  /** Sets what runs when a pull has taken space. */
   void onGrowth(Runnable listener) {
     grown = listener;
   }

@@ -96,7 +96,7 @@ public final class SwarmNode implements AutoCloseable {
       Relay relay = new Relay();
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
       this.data = moves.data();
-      List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified));
+      List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified, daemon.images()));
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(

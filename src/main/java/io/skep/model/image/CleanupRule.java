@@ -9,7 +9,7 @@ import java.util.Set;
  * Chooses the images that leave a full disk. It names one at a time and does not add up sizes, as
  * images share layers: only the disk tells what a removal has freed.
  *
- * @param high a cleanup begins above this use of the disk, in percent
+ * @param high a cleanup begins above this use of the disk, in percent, or when an image lacks room
  * @param low it ends below this one
  */
 public record CleanupRule(int high, int low) {
@@ -47,10 +47,14 @@ public record CleanupRule(int high, int low) {
     return disk.percent() > high;
   }
 
-  /** Returns the image that a cleanup removes next; empty if the cleanup is over. */
+  /**
+   * Returns the image that a cleanup removes next; empty if the cleanup is over.
+   *
+   * @param room how many bytes must be available for an incoming image; 0 if there is none
+   */
   public Optional<Candidate> next(
-      DiskUse disk, Collection<Candidate> candidates, Set<String> needed) {
-    return disk.percent() < low
+      DiskUse disk, long room, Collection<Candidate> candidates, Set<String> needed) {
+    return disk.percent() < low && disk.available() >= room
         ? Optional.empty()
         : candidates.stream()
             .filter(each -> each.verdict(needed) == Verdict.REMOVABLE)

@@ -78,10 +78,18 @@ final class FakeNode implements ImageStore, CleanupSwarm {
   }
 
   Optional<String> round() throws InterruptedException {
+    return newRound().run(clock.instant());
+  }
+
+  void enableCleanup() {
+    images.onLackOfRoom(bytes -> newRound().makeRoom(bytes, clock.instant()));
+  }
+
+  private CleanupRound newRound() {
     var settings =
         new CleanupSettings(
             true, new CleanupRule(85, 75), 3, Duration.ofMinutes(1), Optional.empty());
-    return new CleanupRound(settings, images, this, this, this::disk).run(clock.instant());
+    return new CleanupRound(settings, images, this, this, this::disk);
   }
 
   @Override

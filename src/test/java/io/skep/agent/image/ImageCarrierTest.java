@@ -23,8 +23,10 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +46,11 @@ final class ImageCarrierTest {
   private record Side(EngineHost host, DockerEngine engine, ImageCarrier carrier) {
     static Side of(EngineHost host) {
       DockerEngine engine = new DockerEngine(host.engineUri());
-      return new Side(host, engine, new ImageCarrier(engine));
+      return new Side(
+          host,
+          engine,
+          new ImageCarrier(
+              engine, new NodeImages(Optional.empty(), host.folder(), InstantSource.system())));
     }
 
     PinnedImage commit(String base, String script, String name) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.ImageExchange.Load;
+import io.skep.agent.engine.NoRoomException;
 import io.skep.model.display.Sizes;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.node.Platform;
@@ -77,9 +78,10 @@ final class IncomingImage {
   private void requireRoom(long size) throws IOException {
     File disk = target.directory().map(Path::toFile).orElse(null);
     if (disk != null && disk.getTotalSpace() > 0 && disk.getFreeSpace() / 2 < size) {
-      throw new IOException(
+      throw new NoRoomException(
           "no space left for the image: loading it takes %s in %s, where %s are free"
-              .formatted(Sizes.text(2 * size), disk, Sizes.text(disk.getFreeSpace())));
+              .formatted(Sizes.text(2 * size), disk, Sizes.text(disk.getFreeSpace())),
+          2 * size);
     }
   }
 
