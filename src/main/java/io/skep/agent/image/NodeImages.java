@@ -2,6 +2,7 @@ package io.skep.agent.image;
 
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.ImageStore;
+import io.skep.model.image.DiskUse;
 import io.skep.model.image.LocalImage;
 import io.skep.model.image.PulledImage;
 import java.nio.file.Path;
@@ -53,9 +54,11 @@ public final class NodeImages {
   }
 
   /**
-   * Runs a pull, and remembers the image if it is new. A new name may turn out to mean an image
-   * that is just being removed, so a pull that has met a removal is checked, and repeated if need
-   * be.
+   * Runs a pull, and remembers the image if it is new. A pull that finds the disk full starts a
+   * cleanup.
+   *
+   * <p>A pull that has met a removal is repeated once, unless the image is there. The removal may
+   * have made room, or a new name may have turned out to mean the removed image.
    */
   public void pull(String reference, Runnable pull) {
     gate.want(reference);
@@ -65,18 +68,26 @@ public final class NodeImages {
     }
     long removals = gate.settled();
     try {
-      if (noted(store.get(), reference, pull) || gate.settled() == removals) {
+      if (attempt(store.get(), reference, pull) || gate.settled() == removals) {
         return;
       }
     } catch (EngineException e) {
-      if (e.words().contains("no space left")) {
-        grown.run();
-      }
       if (e.isTemporary() || gate.settled() == removals) {
         throw e;
       }
     }
-    noted(store.get(), reference, pull);
+    attempt(store.get(), reference, pull);
+  }
+
+  /** Like {@link #noted}, but cleans up after a full disk, and adds the outcome to the error. */
+  private boolean attempt(ImageStore images, String reference, Runnable pull) {
+    try {
+      return noted(images, reference, pull);
+    } catch (EngineException e) {
+      throw DiskUse.isOutOfSpace(e.words())
+          ? EngineException.refused(e.words() + "; " + makeRoom(UNKNOWN_SIZE))
+          : e;
+    }
   }
 
   /** Returns whether the image is there afterwards. */

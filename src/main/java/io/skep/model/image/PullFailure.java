@@ -38,6 +38,9 @@ public enum PullFailure {
 
   /** Reads what an engine says about a pull or a lookup that has failed. */
   public static PullFailure ofAnswer(String answer) {
+    if (DiskUse.isOutOfSpace(answer)) {
+      return OTHER;
+    }
     if (LOGIN.matcher(answer).find()) {
       return (answer.contains("does not exist") || answer.contains("pull access denied"))
               && !answer.contains("no basic auth credentials")
@@ -55,7 +58,10 @@ public enum PullFailure {
    */
   public static String taskError(String image, String missing, String answer) {
     // A name without a registry is often that of an image which was built on another host.
-    boolean mayBeLocal = ImageName.registry(image).isEmpty() && !answer.contains("toomanyrequests");
+    boolean mayBeLocal =
+        ImageName.registry(image).isEmpty()
+            && !answer.contains("toomanyrequests")
+            && !DiskUse.isOutOfSpace(answer);
     String start =
         switch (ofAnswer(answer)) {
           case LOGIN_REFUSED -> "Registry login refused for " + image;

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An image comes to a node whose disk is below the threshold of the cleanup, but too full for it. */
+/**
+ * An image comes to a node whose disk is below the threshold of the cleanup, but too full for it.
+ */
 final class LackOfRoomTest {
   private static final PinnedImage IMAGE = new PinnedImage("shop:1", "sha256:" + "a".repeat(64));
   private static final String FULL = "write /var/lib/docker/tmp: no space left on device";
@@ -80,12 +82,46 @@ final class LackOfRoomTest {
     assertThat(node.stored).containsOnlyKeys("v3");
   }
 
+  @Test
+  void aPullIsRepeatedAfterTheCleanup() {
+    node.enableCleanup();
+    pull(33);
+    assertThat(node.stored).containsOnlyKeys("v3", "v4");
+  }
+
+  @Test
+  void aPullIsNotRepeatedIfNothingWasRemoved() {
+    assertThatThrownBy(() -> pull(33)).hasMessageContainingAll(FULL, "the image cleanup is off");
+    assertThat(pulls).isOne();
+  }
+
+  @Test
+  void aPullThatStillLacksRoomSaysWhyTheOtherImagesStay() {
+    node.enableCleanup();
+    assertThatThrownBy(() -> pull(41)).hasMessageContainingAll(FULL, "needed by services: 1");
+    assertThat(pulls).isEqualTo(2);
+  }
+
+  private void pull(long bytes) {
+    node.images.pull(
+        FakeNode.name("v4"),
+        () -> {
+          pulls++;
+          if (node.disk().available() < bytes) {
+            throw EngineException.refused(FULL);
+          }
+          node.download("v4");
+        });
+  }
+
   private void receive(long bytes) throws IOException {
     Optional<ImageExchange> exchange = Optional.of(new Exchange(bytes));
     Engine engine =
         (Engine)
             Proxy.newProxyInstance(
-                Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, (_, _, _) -> exchange);
+                Engine.class.getClassLoader(),
+                new Class<?>[] {Engine.class},
+                (_, _, _) -> exchange);
     // An offer with an empty configuration and no layers.
     Link link = new Ends(new ByteArrayInputStream(new byte[8]), OutputStream.nullOutputStream());
     new ImageCarrier(engine, node.images).receive(new ImageCargo(IMAGE), link);

@@ -18,6 +18,7 @@ final class PullFailureTest {
         "r.example/a | dial tcp: connection refused | Cannot pull r.example/a",
         "local | pull access denied for local, repository does not exist | No such image",
         "local | dial tcp: lookup registry-1.docker.io: no such host | No such image",
+        "nginx | write /var/lib/docker/tmp: no space left on device | Cannot pull nginx",
         "nginx | toomanyrequests: you have reached your pull rate limit | Cannot pull nginx"
       })
   void aTasksErrorBeginsWithTheKindOfFailure(String image, String answer, String start) {
