@@ -1,4 +1,5 @@
 // What surrounds the views: the tabs, the notices, and the page to sign in.
+/** @import { HealthState } from "./types.js" */
 import { address, linkTo, linkWith } from "./core/address.js";
 import { capital, clock } from "./core/format.js";
 import { may, signIn, signOut, useToken } from "./core/session.js";
@@ -10,13 +11,13 @@ import { VIEWS, currentView, keyOf, offeredViews } from "./views/all.js";
 import { waitingApprovals } from "./views/approvals.js";
 
 /**
- * What the tabs count.
- * @type {Record<string, () => unknown[]>}
+ * The state of each object that a tab counts.
+ * @type {Record<string, () => HealthState[]>}
  */
 const URGENT = {
-  services: () => state.live.services.filter(isTroubled),
-  nodes: () => state.live.nodes.filter(isTroubled),
-  approvals: waitingApprovals,
+  services: () => state.live.services.filter(isTroubled).map((each) => each.health.state),
+  nodes: () => state.live.nodes.filter(isTroubled).map((each) => each.health.state),
+  approvals: () => waitingApprovals().map(() => "degraded"),
 };
 
 export const frame = () =>
@@ -56,14 +57,19 @@ function content() {
 }
 
 /** @param {string} name */
-function tab(name) {
-  const counted = URGENT[name]?.().length;
-  return html`<a
+const tab = (name) =>
+  html`<a
     href=${linkTo(name, address.service)}
     title="Key ${keyOf(name)}"
     aria-current=${VIEWS[name] === currentView() && "page"}
-    >${capital(name)}${counted ? html`<span class="counter ${name}">${counted}</span>` : ""}</a
+    >${capital(name)}${counter(name)}</a
   >`;
+
+/** @param {string} view */
+function counter(view) {
+  const states = URGENT[view]?.() ?? [];
+  const worst = states.includes("failing") ? "failing" : "degraded";
+  return states.length ? html`<span class="counter ${view} ${worst}">${states.length}</span>` : "";
 }
 
 const notices = () => [

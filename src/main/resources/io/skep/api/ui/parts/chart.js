@@ -15,7 +15,7 @@ import { html, render, scripts } from "../libraries.js";
  */
 
 // A canvas does not follow the theme, so these are legible on both.
-const COLOURS = ["#3d8bfd", "#20a587", "#d98a1f", "#a371f7", "#d9609f", "#1fa9c9", "#8a9a2b"];
+const COLOURS = ["#3d8bfd", "#20a587", "#a5836a", "#a371f7", "#d9609f", "#1fa9c9", "#8a9a2b"];
 const MARKS = { deploy: "#8792a2", failure: "#e5484d" };
 const AXIS = {
   stroke: "#7d8796",

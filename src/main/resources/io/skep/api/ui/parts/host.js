@@ -41,7 +41,7 @@ export function briefReason(node) {
 /** @type {(name: string, share: number, words: string) => unknown} */
 const meter = (name, share, words) =>
   html`<span class="dim">${name}</span>
-    ${gauge(share, share >= 0.95 ? "failing" : share >= 0.85 ? "degraded" : "changing")}
+    ${gauge(share, share >= 0.95 ? "failing" : share >= 0.85 ? "degraded" : "idle")}
     <span>${words}</span>`;
 
 /**

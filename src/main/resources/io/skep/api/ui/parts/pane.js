@@ -89,7 +89,7 @@ export class Pane extends HTMLElement {
     row.append(
       element("span", "dim wide", day),
       element("span", "dim", hour),
-      element("span", "accent", source),
+      element("span", "source", source),
       words,
     );
     return row;

@@ -58,7 +58,7 @@ export function view() {
   return html`<section>
       <div class="bar">
         ${search("nodes")}${serviceChooser()}
-        ${address.service && html`<span class="accent">on ${first.length} of them</span>`}
+        ${address.service && html`<span class="dim">on ${first.length} of them</span>`}
         ${
           !state.past && may("update", "service")
             ? html`<button id="rebalance" @click=${() => rebalance().catch(report)}>

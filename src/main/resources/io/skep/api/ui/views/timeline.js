@@ -129,7 +129,7 @@ function row(item) {
       <span class="dim">${clock(time)}</span>
     </div>
     <div class=${LOOKS[role]}>
-      ${role === "action" ? badge({ state: "changing" }, by) : ""}
+      ${role === "action" ? badge({ state: "idle" }, by) : ""}
       ${since && badge({ state: "failing" }, `${times} times in ${duration(time - since, 1)}`)}
       ${role === "failure" ? what.replace(/^\w+ -> /, "") : what}
     </div>
