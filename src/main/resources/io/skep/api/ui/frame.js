@@ -1,11 +1,12 @@
 // What surrounds the views: the tabs, the notices, and the page to sign in.
 /** @import { HealthState } from "./types.js" */
 import { address, linkTo, linkWith } from "./core/address.js";
-import { capital, clock } from "./core/format.js";
+import { capital, clock, count } from "./core/format.js";
 import { may, signIn, signOut, useToken } from "./core/session.js";
 import { isTroubled, state, update } from "./core/state.js";
 import { switchTheme } from "./core/theme.js";
 import { html } from "./libraries.js";
+import { sign } from "./parts/controls.js";
 import { showHelp } from "./parts/help.js";
 import { VIEWS, currentView, keyOf, offeredViews } from "./views/all.js";
 import { waitingApprovals } from "./views/approvals.js";
@@ -23,6 +24,7 @@ const URGENT = {
 export const frame = () =>
   html` <header>
       <a class="brand wide" href="#services">Skep</a>
+      ${troubledLink()}
       <nav aria-label="Views">${offeredViews().map(tab)}</nav>
       <button id="menu" class="quiet" popovertarget="account" aria-label="Account">⋯</button>
       <div id="account" popover>
@@ -70,6 +72,18 @@ function counter(view) {
   const states = URGENT[view]?.() ?? [];
   const worst = states.includes("failing") ? "failing" : "degraded";
   return states.length ? html`<span class="counter ${view} ${worst}">${states.length}</span>` : "";
+}
+
+/** A phone shows this count beside the menu, because the tab of the services can scroll away. */
+function troubledLink() {
+  const { services } = state.live;
+  const troubled = services.filter(isTroubled).length;
+  const label = `${count(troubled, "service")} in trouble`;
+  return troubled
+    ? html`<a id="troubled" class=${services[0].health.state} href="#services" aria-label=${label}>
+        ${sign(services[0].health)} ${troubled}
+      </a>`
+    : "";
 }
 
 const notices = () => [
