@@ -29,7 +29,7 @@ export const frame = () =>
       <button id="menu" class="quiet" popovertarget="account" aria-label="Account">⋯</button>
       <div id="account" popover>
         <span class="dim who">${state.me?.subject}</span>
-        <button class="quiet wide" title="Keyboard shortcuts" @click=${showHelp}>Keys</button>
+        <button class="quiet wide" title="Keyboard shortcuts" @click=${showHelp}>Shortcuts</button>
         <button class="quiet" @click=${switchTheme}>Theme</button>
         <button class="quiet" id="sign-out" @click=${signOut}>Sign out</button>
       </div>

@@ -1,9 +1,9 @@
 // Small pieces of several views.
-/** @import { Service, Verdict } from "../types.js" */
+/** @import { Service, Task, Verdict } from "../types.js" */
 import { address, linkTo, linkWith, replace } from "../core/address.js";
-import { ago, clock } from "../core/format.js";
+import { ago, clock, duration } from "../core/format.js";
 import { compare } from "../core/overview.js";
-import { swarm } from "../core/state.js";
+import { now, swarm } from "../core/state.js";
 import { html, live } from "../libraries.js";
 
 /** @param {Event} event */
@@ -89,6 +89,15 @@ export const gauge = (share, look = "changing") =>
 
 /** @param {number | string} time */
 export const age = (time) => html`<time class="dim" title=${clock(time)}>${ago(time)}</time>`;
+
+/**
+ * Returns "running for 7 min" for a state that lasts, and "failed 7 min ago" for an end.
+ * @param {Task} task
+ */
+export const taskState = ({ state, time }) =>
+  state.endsWith("ing")
+    ? html`${state} <time class="dim" title=${clock(time)}>for ${duration(now() - time, 1)}</time>`
+    : html`${state} ${age(time)}`;
 
 /**
  * The head of the details of an object, with the way back to the list.

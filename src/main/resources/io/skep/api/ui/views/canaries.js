@@ -6,7 +6,7 @@ import { clock, withoutDigest } from "../core/format.js";
 import { allows } from "../core/report.js";
 import { report } from "../core/state.js";
 import { html } from "../libraries.js";
-import { age, facts } from "../parts/controls.js";
+import { facts, taskState } from "../parts/controls.js";
 import { propose, proposeForService } from "../parts/proposal.js";
 import { isCanary, taskList } from "./tasks.js";
 
@@ -22,7 +22,7 @@ export function canaryPanel(service) {
     html`<div class="line">
       <b>${task.name}</b>
       <span class="grow">${task.host || task.error}</span>
-      <span>${task.state} ${age(task.time)}</span>
+      <span>${taskState(task)}</span>
       ${
         task.host && allows(service, "logs")
           ? html`<a href=${linkTo("logs", name, { task: task.id })}>Log</a>`

@@ -72,7 +72,7 @@ function specFacts(spec, { stack, command, ports, placement }) {
     ["Reserves", amounts(template.Resources?.Reservations)],
     ["Limits", amounts(template.Resources?.Limits)],
     ["Constraints", placement ?? template.Placement?.Constraints],
-    ["Most on a node", template.Placement?.MaxReplicas || ""],
+    ["Max. per node", template.Placement?.MaxReplicas || ""],
     ["Restarts", template.RestartPolicy && restarts(template.RestartPolicy)],
     ["Updates", spec.UpdateConfig && updates(spec.UpdateConfig)],
     ["Labels", Object.entries(spec.Labels ?? {}).map((label) => label.join("="))],

@@ -77,7 +77,7 @@ function content(deployment) {
       ${OUTCOMES[deployment.state]}
       ${deployment.state === "running" && progress ? gauge(progress.done / progress.total) : ""}
     </p>
-    ${deployment.problems.map((text) => html`<p class="verdict degraded">Gave up on ${text}</p>`)}
+    ${deployment.problems.map((text) => html`<p class="verdict degraded">Aborted: ${text}</p>`)}
     ${heldNotices(id)}
     <div class="bar">
       ${!state.past && may("update", "service", deployment.labels) ? reversal(deployment) : ""}

@@ -7,7 +7,7 @@ import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { moment, report, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
-import { age, facts, heading, pending, verdict } from "../parts/controls.js";
+import { facts, heading, pending, taskState, verdict } from "../parts/controls.js";
 import { briefReason, isDown, meters } from "../parts/host.js";
 import { propose } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
@@ -124,7 +124,7 @@ const description = (node, { Spec, Description, Status, ManagerStatus }) =>
   ]);
 
 /** @type {(task: Task, words?: unknown) => unknown} */
-const taskRow = (task, words = html`${task.wanted ? task.state : "stopping"} ${age(task.time)}`) =>
+const taskRow = (task, words = task.wanted ? taskState(task) : "stopping") =>
   html`<div class="line">
     <span class="grow">
       <a href=${linkTo("services", swarm().serviceById.get(task.service)?.name)}>${task.name}</a>

@@ -31,8 +31,9 @@ export function story(service) {
     task ? `task/${task}` : `service/${service.id}`,
     `${service.revision} ${service.update} ${service.health.code} ${service.tasks[0]?.time}`,
   );
+  const title = isTroubled(service) ? "Why" : "Recent events";
   return html`<div id="why">
-    <h3>Why <span class="dim">${task && loaded.value && cause(loaded.value, service)}</span></h3>
+    <h3>${title} <span class="dim">${task && loaded.value && cause(loaded.value, service)}</span></h3>
     ${pending(loaded)}
     <dl>
       ${loaded.value?.because.map(

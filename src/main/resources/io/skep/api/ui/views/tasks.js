@@ -6,7 +6,7 @@ import { allows } from "../core/report.js";
 import { may } from "../core/session.js";
 import { swarm } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
-import { age, badge, sign } from "../parts/controls.js";
+import { age, badge, sign, taskState } from "../parts/controls.js";
 import { keptOutputs, lastLines } from "./story.js";
 import { volumesOfTask } from "./volumes.js";
 
@@ -52,7 +52,7 @@ export function tasks(service) {
           }
         </span>
         <span class="dim spare">revision ${task.revision}</span>
-        <span>${task.state} ${age(task.time)}</span>
+        <span>${taskState(task)}</span>
         ${
           task.host && allows(service, "logs")
             ? html`<a href=${linkTo("logs", service.name, { task: task.id })}>Log</a>`
