@@ -8,7 +8,7 @@ import { may } from "../core/session.js";
 import { moment, report, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, heading, pending, taskState, verdict } from "../parts/controls.js";
-import { briefReason, isDown, meters } from "../parts/host.js";
+import { isDown, meters, nodeVerdict } from "../parts/host.js";
 import { propose } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
@@ -34,7 +34,7 @@ export function details(node) {
     !state.past && loaded.value && may("update", "node", loaded.value.Spec.Labels ?? {});
   return html`<aside>
     ${heading(node.name, linkWith({ node: null }), `${node.role} · ${node.availability}`)}
-    ${verdict({ ...node.health, reason: briefReason(node) })} ${conditions(node)}
+    ${verdict(nodeVerdict(node))} ${conditions(node)}
     ${nodeRemedy(node)} ${heldNotices(node.id)} ${moveProgress(node)}
     <div class="bar">
       ${Object.entries(changeable ? AVAILABILITIES : {})

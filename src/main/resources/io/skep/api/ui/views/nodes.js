@@ -8,7 +8,7 @@ import { may } from "../core/session.js";
 import { chosenService, isTroubled, report, state, swarm } from "../core/state.js";
 import { html, keyed, repeat } from "../libraries.js";
 import { badge, search, serviceChooser, sign } from "../parts/controls.js";
-import { briefReason, isDown, meters } from "../parts/host.js";
+import { isDown, meters, nodeVerdict } from "../parts/host.js";
 import { neighbour } from "../parts/list.js";
 import { propose } from "../parts/proposal.js";
 import { details } from "./node.js";
@@ -109,7 +109,8 @@ function lost({ leaving }) {
 
 /** @param {Node} node */
 function card(node) {
-  const { id, name, role, health } = node;
+  const { id, name, role } = node;
+  const health = nodeVerdict(node);
   const link = linkWith({ node: id });
   const tiles = [...Map.groupBy(node.placed, (task) => swarm().serviceById.get(task.service))]
     .flatMap(([service, own]) => (service ? [{ ...service, own: own.length }] : []))
@@ -119,7 +120,7 @@ function card(node) {
         +isTroubled(b) - +isTroubled(a) ||
         compare(a.name, b.name),
     );
-  const active = isTroubled(node) ? health.state : "ready";
+  const active = isTroubled({ health }) ? health.state : "ready";
   const ready = node.availability === "active" ? active : node.availability;
   const word = node.state === "ready" ? ready : node.state;
   return html`<div id="node-${id}" class="card" data-node=${name} aria-current=${isChosen(node)}>
@@ -127,7 +128,7 @@ function card(node) {
       ${sign(health)}<b>${name}</b>
       <span class="dim grow">${role}, ${count(node.tasks, "task")}</span>${badge(health, word)}
     </a>
-    ${health.state === "healthy" ? "" : html`<div class=${health.state}>${briefReason(node)}</div>`}
+    ${health.state === "healthy" ? "" : html`<div class=${health.state}>${health.reason}</div>`}
     ${meters(node, false)} ${isDown(node) ? lost(node) : unreserved(node)}
     <div class="tiles">
       ${tiles
