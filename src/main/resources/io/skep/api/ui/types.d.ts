@@ -336,6 +336,7 @@ export interface Deployment {
   by: string;
   approver?: string;
   undoes?: string;
+  operation?: "stop" | "start" | "restart";
   startedAt: string;
   endedAt?: string;
   reason?: string;

@@ -1,4 +1,4 @@
-// Long lists, of which only the visible rows exist.
+// Lists: long ones, of which only the visible rows exist, and those whose rows wrap their text.
 import { changed } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
 
@@ -56,6 +56,31 @@ export function step({ id, items, height }, isCurrent, by, selectable = () => tr
     const top = items.slice(0, items.indexOf(item)).reduce((sum, each) => sum + height(each), 0);
     element.scrollTo(0, top - element.clientHeight / 2);
   }
+  return item;
+}
+
+/**
+ * A list whose rows are as high as their text needs. All of its rows exist.
+ * @template T
+ * @param {Omit<Rows<T>, "height">} rows
+ * @param {unknown} empty
+ */
+export const wrappingList = ({ id, items, key, row }, empty) =>
+  html`<div id=${id} class="list wrapping">
+    ${items.length ? repeat(items, key, row) : html`<p class="empty">${empty}</p>`}
+  </div>`;
+
+/**
+ * Does what `step` does, in a wrapping list.
+ * @template T
+ * @param {Omit<Rows<T>, "height">} rows
+ * @param {(item: T) => boolean} isCurrent
+ * @param {number} by
+ */
+export function wrappingStep({ id, items }, isCurrent, by) {
+  const item = neighbour(items, isCurrent, by);
+  const row = item && document.getElementById(id)?.children[items.indexOf(item)];
+  row?.scrollIntoView({ block: "nearest" });
   return item;
 }
 

@@ -2,6 +2,7 @@
 /** @import { Deployment, DeploymentPlan } from "../types.js" */
 import { deploymentLink } from "../core/address.js";
 import { call } from "../core/api.js";
+import { deploymentTitle } from "../core/deployments.js";
 import { report } from "../core/state.js";
 import { html } from "../libraries.js";
 import { deploymentPlan } from "./changes.js";
@@ -48,9 +49,10 @@ async function cancel({ id, stack, state }) {
 }
 
 /** @param {Deployment} deployment */
-async function undo({ id, stack }) {
+async function undo(deployment) {
+  const { id, stack } = deployment;
   const path = `/skep/v1/deployments/${id}/undo`;
-  const title = `Undo the deployment of ${stack}`;
+  const title = `Undo “${deploymentTitle(deployment)}” in ${stack}`;
   /** @type {DeploymentPlan} */
   const preview = await call(`${path}?dryRun=true`, { json: {} });
   const send = async () => {

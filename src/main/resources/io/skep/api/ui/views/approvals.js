@@ -1,16 +1,17 @@
 // Requests that need a second person: what they would change, and deciding on them.
 /** @import { Approval, HealthState } from "../types.js" */
+/** @import { Rows } from "../parts/list.js" */
 import { address, linkTo, linkWith, matches, replace } from "../core/address.js";
 import { call } from "../core/api.js";
 import { clock } from "../core/format.js";
 import { refresh, resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { report, state } from "../core/state.js";
-import { html, keyed, repeat } from "../libraries.js";
+import { html, keyed } from "../libraries.js";
 import { differences } from "../parts/changes.js";
 import { age, badge, facts, heading, search } from "../parts/controls.js";
 import { ask } from "../parts/dialog.js";
-import { neighbour } from "../parts/list.js";
+import { wrappingList, wrappingStep } from "../parts/list.js";
 import { attempt, held } from "../parts/proposal.js";
 
 const PATH = "/skep/v1/access/approvals";
@@ -57,8 +58,11 @@ const shown = () =>
 /** @param {Approval} approval */
 const isChosen = ({ id }) => id === address.parameters.approval;
 
+/** @returns {Omit<Rows<Approval>, "height">} */
+const rows = () => ({ id: "approvals", items: shown(), key: (each) => each.id, row });
+
 /** @param {number} by */
-export const move = (by) => replace(linkWith({ approval: neighbour(shown(), isChosen, by)?.id }));
+export const move = (by) => replace(linkWith({ approval: wrappingStep(rows(), isChosen, by)?.id }));
 
 export function view() {
   const { value, error } = approvals();
@@ -66,9 +70,7 @@ export function view() {
   const empty = error ?? (value ? "Nothing waits for a second person." : "Loading…");
   return html`<section>
       <div class="bar">${search("approvals")}</div>
-      <div id="approvals" class="list">
-        ${shown().length ? repeat(shown(), (each) => each.id, row) : html`<p class="empty">${empty}</p>`}
-      </div>
+      ${wrappingList(rows(), empty)}
     </section>
     ${chosen && keyed(chosen.id, details(chosen))}`;
 }

@@ -2,6 +2,7 @@
 /** @import { Deployment, DeploymentStep, HealthState, Output, WholeDeployment } from "../types.js" */
 import { deploymentLink, linkTo, linkWith } from "../core/address.js";
 import { call, query } from "../core/api.js";
+import { deploymentById, deploymentTitle } from "../core/deployments.js";
 import { clock, count, duration, plain } from "../core/format.js";
 import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
@@ -58,7 +59,7 @@ export const progressWords = ({ progress }) =>
 export function details(asked) {
   const path = `/skep/v1/deployments/${encodeURIComponent(asked)}${query(moment())}`;
   const loaded = inspections(path, swarm().index);
-  const title = loaded.value ? `Deployment of ${loaded.value.stack}` : "Deployment";
+  const title = loaded.value ? deploymentTitle(loaded.value) : "Deployment";
   return html`<aside>
     ${heading(title, linkWith({ deployment: null }))} ${pending(loaded)}
     ${loaded.value && content(loaded.value)}
@@ -69,7 +70,10 @@ export function details(asked) {
 function content(deployment) {
   const { id, stack, message, reason, progress, undoes, startedAt, endedAt } = deployment;
   const millis = (endedAt ? Date.parse(endedAt) : now()) - Date.parse(startedAt);
-  return html`${message && html`<p class="message">${plain(message)}</p>`}
+  const body = message.trim().split("\n").slice(1).join("\n").trim();
+  const undone = deploymentById(undoes);
+  const undoneTitle = undone ? deploymentTitle(undone) : undoes;
+  return html`${body && html`<p class="message">${plain(body)}</p>`}
     <p class="verdict ${look(deployment).state}">
       ${badge(look(deployment), stateWords(deployment))} ${reason ?? progressWords(deployment)}
     </p>
@@ -84,10 +88,11 @@ function content(deployment) {
       <a class="button" href=${linkTo("services", "", { stack })}>Services</a>
     </div>
     ${facts([
+      ["Stack", stack],
       ["Author", deployment.by],
       ["Approved by", deployment.approver],
       ["Commit", deployment.commit],
-      ["Undoes", undoes && html`<a href=${deploymentLink(undoes)}>${undoes}</a>`],
+      ["Undoes", undoes && html`<a href=${deploymentLink(undoes)}>${undoneTitle}</a>`],
       ["Started", clock(startedAt)],
       ["Duration", duration(millis)],
       ["Kept volumes", deployment.keptVolumes],

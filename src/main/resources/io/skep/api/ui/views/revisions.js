@@ -1,8 +1,9 @@
 // The specs that a service has had, who made them, and the way back to each.
 /** @import { Revision, Service } from "../types.js" */
 /** @import { Rows } from "../parts/list.js" */
-import { address, linkWith, matches, replace } from "../core/address.js";
+import { address, deploymentLink, linkWith, matches, replace } from "../core/address.js";
 import { call, query } from "../core/api.js";
+import { deploymentById, deploymentTitle } from "../core/deployments.js";
 import { clock } from "../core/format.js";
 import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
@@ -10,7 +11,7 @@ import { chosenService, state } from "../core/state.js";
 import { html, keyed } from "../libraries.js";
 import { differences } from "../parts/changes.js";
 import { badge, heading, search, serviceChooser } from "../parts/controls.js";
-import { list, step } from "../parts/list.js";
+import { wrappingList, wrappingStep } from "../parts/list.js";
 import { offeredRollback, rollbackButton } from "../parts/rollback.js";
 import { heldNotices } from "./approvals.js";
 import { revisionSpec } from "./configuration.js";
@@ -36,19 +37,32 @@ function page() {
 /** @param {Revision} each */
 const isChosen = (each) => `${each.revision}` === address.parameters.revision;
 
-/** @returns {Rows<Revision>} */
+/**
+ * Returns the deployment that made a revision, if it is still listed. The cause of such a revision
+ * is "command:ID skep deploy", and ends with "rollback" if the deployment was rolling back.
+ * @param {Revision} revision
+ */
+function originOf({ cause }) {
+  const [, id, words] = /^command:(\w+) (.*)/.exec(cause) ?? [];
+  const deployment = deploymentById(id);
+  if (!deployment) return undefined;
+  const title = deploymentTitle(deployment);
+  return { id, title: words.endsWith("rollback") ? `Rollback of “${title}”` : title };
+}
+
+/** @returns {Omit<Rows<Revision>, "height">} */
 const rows = () => ({
   id: "revisions",
   items: (page().value?.revisions ?? [])
-    .filter((each) => matches(each.changed, each.principal))
+    .filter((each) => matches(originOf(each)?.title, each.changed, each.principal))
     .reverse(),
-  height: () => 54,
   key: (each) => each.revision,
   row,
 });
 
 /** @param {number} by */
-export const move = (by) => replace(linkWith({ revision: step(rows(), isChosen, by)?.revision }));
+export const move = (by) =>
+  replace(linkWith({ revision: wrappingStep(rows(), isChosen, by)?.revision }));
 
 export function view() {
   const service = chosenService();
@@ -56,7 +70,7 @@ export function view() {
   const chosen = value?.revisions.find(isChosen);
   return html`<section>
       <div class="bar">${serviceChooser()}${search("this page of revisions")}</div>
-      ${list(rows(), error ?? (value ? "No revision on this page matches." : "Loading…"))}
+      ${wrappingList(rows(), error ?? (value ? "No revision on this page matches." : "Loading…"))}
       ${value && pager(value)}
     </section>
     ${service && chosen && details(service, chosen)}`;
@@ -68,15 +82,19 @@ const whenAndWho = ({ folded, time, principal, approver }) =>
   `${principal.replace(/^\w+:|(\(\d+\))?(@\w{25})?$/g, "")}${approver ? `, approved by ${approver}` : ""}`;
 
 /** @param {Revision} each */
-const row = (each) =>
-  html`<a class="row" href=${linkWith({ revision: each.revision })} aria-current=${isChosen(each)}>
+function row(each) {
+  const { revision, folded, changed } = each;
+  const title = originOf(each)?.title;
+  return html`<a class="row" href=${linkWith({ revision })} aria-current=${isChosen(each)}>
     <div class="line">
-      <b>${each.folded && `${each.folded.firstRevision}–`}${each.revision}</b>
-      <span class="grow">${each.changed}</span>
+      <b>${folded && `${folded.firstRevision}–`}${revision}</b>
+      ${title ? html`<b class="grow">${title}</b>` : html`<span class="grow">${changed}</span>`}
       ${hasFailed(each) ? failure(each) : html`<span class="dim spare">${rollout(each)}</span>`}
     </div>
+    ${title && html`<div>${changed}</div>`}
     <div class="dim">${whenAndWho(each)}</div>
   </a>`;
+}
 
 /**
  * Is shown only if there is more than one page, or something to unfold.
@@ -107,7 +125,7 @@ const details = (service, each) =>
         ? html`<p class="verdict failing">${failure(each)} ${each.updateStatus?.Message}</p>`
         : ""
     }
-    ${heldNotices(service.id)}
+    ${deploymentLine(each)} ${heldNotices(service.id)}
     <div class="bar">
       ${
         each.revision === service.revision
@@ -121,6 +139,12 @@ const details = (service, each) =>
     <h3>Configuration</h3>
     ${keyed(`${service.id} ${each.revision}`, revisionSpec(each.spec))}
   </aside>`;
+
+/** @param {Revision} revision */
+function deploymentLine(revision) {
+  const origin = originOf(revision);
+  return origin && html`<p>Deployment: <a href=${deploymentLink(origin.id)}>${origin.title}</a></p>`;
+}
 
 /**
  * A failed revision keeps the state in which its rollback began.
