@@ -17,7 +17,8 @@ export async function ask(title, content, yes, no = yes ? "Cancel" : "Close") {
 }
 
 /**
- * Shows a question, and returns the ID of the user's choice; empty if the user has cancelled.
+ * Shows a question, and returns the ID of the user's choice; empty if the user has cancelled. The
+ * primary choice is accepted only if the fields of the content are valid.
  * @param {string} title
  * @param {unknown} content
  * @param {Choice[]} choices
@@ -31,13 +32,19 @@ export function choose(title, content, choices, no = "Cancel") {
       dialog.close();
       resolve(chosen);
     };
+    /** @param {Choice} choice */
+    const pick = ({ id, look }) => () => {
+      const invalid = /** @type {HTMLInputElement | null} */ (dialog.querySelector(":invalid"));
+      if (look === "primary" && invalid) invalid.reportValidity();
+      else answer(id)();
+    };
     const page = html` <h2 id="question">${title}</h2>
       <div class="content">${content}</div>
       <div class="bar">
         <button id="cancel" autofocus @click=${answer("")}>${no}</button>
         ${choices.map(
           ({ id, text, look, disabled }) =>
-            html`<button id=${id} class=${look} ?disabled=${disabled} @click=${answer(id)}>
+            html`<button id=${id} class=${look} ?disabled=${disabled} @click=${pick({ id, text, look })}>
               ${text}
             </button>`,
         )}

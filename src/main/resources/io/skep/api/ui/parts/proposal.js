@@ -60,10 +60,11 @@ export async function propose(action, plan, yes) {
 
 /**
  * Proposes a request that changes a service, with its dry run as the plan.
- * @param {{ title: string, yes: string, object: string, path: string, json: unknown }} change
+ * @param {{ title: string, yes: string, note?: unknown, object: string, path: string, json: unknown }} change
  */
-export async function proposeForService({ title, yes, object, path, json }) {
+export async function proposeForService({ title, yes, note, object, path, json }) {
   /** @type {Plan} */
   const plan = await call(`${path}&dryRun=true`, { json });
-  await propose({ title, object, send: () => call(path, { json }) }, servicePlan(plan), yes);
+  const content = [note && html`<p>${note}</p>`, servicePlan(plan)];
+  await propose({ title, object, send: () => call(path, { json }) }, content, yes);
 }

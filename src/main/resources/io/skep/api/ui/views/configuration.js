@@ -5,16 +5,14 @@ import { call, query } from "../core/api.js";
 import { bytes, cores, count, duration } from "../core/format.js";
 import { reportOf } from "../core/report.js";
 import { resource } from "../core/resource.js";
-import { changed, moment } from "../core/state.js";
+import { moment } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, pending, sign } from "../parts/controls.js";
 import { allResources } from "./resources.js";
+import { variables } from "./variables.js";
 import { mountSource } from "./volumes.js";
 
 const inspections = resource((path) => call(path));
-
-/** The inspection whose credentials the user has asked to see. */
-let revealed = {};
 
 /** @param {Service} service */
 export function configuration(service) {
@@ -94,36 +92,6 @@ export function constraints(service) {
         </span>
       </div>`,
   );
-}
-
-/**
- * @param {Service} service
- * @param {any} inspection
- */
-function variables(service, inspection) {
-  const masked = reportOf(service)?.env ?? [];
-  if (!masked.length) return "";
-  const shows = revealed === inspection;
-  /** @type {string[]} */
-  const whole = inspection.Spec.TaskTemplate.ContainerSpec.Env ?? [];
-  const toggle = () => {
-    revealed = shows ? {} : inspection;
-    changed();
-  };
-  const pairs = shows
-    ? whole.map((each) => each.split(/=(.*)/s))
-    : masked.map(({ name, value }) => [name, value]);
-  return html`<div class="heading">
-      <h3 class="grow">Variables</h3>
-      ${
-        masked.some((each) => each.masked)
-          ? html`<button id="reveal" class="quiet" @click=${toggle}>
-              ${shows ? "Mask" : "Show"} credentials
-            </button>`
-          : ""
-      }
-    </div>
-    ${facts(pairs.map(([name, value]) => [name, html`<code>${value}</code>`]))}`;
 }
 
 /** @param {any} port */

@@ -70,7 +70,7 @@ function log({ id }) {
         : "No output.";
   return html`<div id="extent" class="bar status">
       <span class="dim">${!log || log.loading ? "Loading…" : extent}</span>
-      ${log?.older && html`<button id="older" class="quiet" ?disabled=${log.loading} @click=${() => log.loadOlder()}>Load older</button>`}
+      ${log?.older && html`<button id="older" class="link" ?disabled=${log.loading} @click=${() => log.loadOlder()}>Load older</button>`}
       ${log?.trouble && html`<span class="failing">${log.trouble}</span>`}
       ${log?.missing.map((reason) => html`<span class="degraded">Lines are missing: ${reason}</span>`)}
     </div>

@@ -1,14 +1,13 @@
 // The details of one service: its verdict, what can be done to it, and its tabs.
 /** @import { Service } from "../types.js" */
 import { address, deploymentLink, linkTo, linkWith } from "../core/address.js";
-import { call } from "../core/api.js";
 import { capital, clock, withoutDigest } from "../core/format.js";
 import { allows, reportOf } from "../core/report.js";
 import { report, state } from "../core/state.js";
 import { html } from "../libraries.js";
 import { heading, replicas, verdict } from "../parts/controls.js";
-import { proposeForService } from "../parts/proposal.js";
 import { offeredRollback } from "../parts/rollback.js";
+import { restart, restartVerb, scale } from "../parts/update.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
 import { canaryPanel } from "./canaries.js";
@@ -57,20 +56,13 @@ const overview = (service) =>
 
 /** @param {Service} service */
 function actions(service) {
-  const again = service.job ? "Run" : "Restart";
-  const restart = () =>
-    change(service, again, ({ TaskTemplate: template }) => {
-      template.ForceUpdate = (template.ForceUpdate ?? 0) + 1;
-    }).catch(report);
   /** @param {SubmitEvent} event */
-  const scale = (event) => {
+  const submit = (event) => {
     event.preventDefault();
     const wanted = /** @type {HTMLFormElement} */ (event.target).replicas.valueAsNumber;
-    change(service, "Scale", (spec) => {
-      spec.Mode = { Replicated: { Replicas: wanted } };
-    }).catch(report);
+    scale(service, wanted).catch(report);
   };
-  return html`<form class="bar" @submit=${scale}>
+  return html`<form class="bar" @submit=${submit}>
     ${offeredRollback(service)}
     ${
       allows(service, "logs")
@@ -80,7 +72,9 @@ function actions(service) {
     <a class="button" href=${linkTo("revisions", service.name)}>Revisions</a>
     ${
       allows(service, "update")
-        ? html`<button id="restart" type="button" @click=${restart}>${again}…</button>`
+        ? html`<button id="restart" type="button" @click=${() => restart(service).catch(report)}>
+            ${restartVerb(service)}…
+          </button>`
         : ""
     }
     ${
@@ -99,16 +93,4 @@ function actions(service) {
         : ""
     }
   </form>`;
-}
-
-/**
- * @param {Service} service
- * @param {string} verb
- * @param {(spec: any) => void} edit
- */
-async function change({ id, name }, verb, edit) {
-  const { Spec, Version } = await call(`/services/${id}`);
-  edit(Spec);
-  const path = `/services/${id}/update?version=${Version.Index}`;
-  await proposeForService({ title: `${verb} ${name}`, yes: verb, object: id, path, json: Spec });
 }
