@@ -260,6 +260,12 @@ export interface Story {
   because: { time: string; text: string }[];
 }
 
+export interface NodeFit {
+  hostname: string;
+  fits: boolean;
+  filters: { filter: string; passes: boolean; reason?: string }[];
+}
+
 export interface Output {
   task: string;
   revision: number;

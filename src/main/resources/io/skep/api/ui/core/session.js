@@ -62,6 +62,13 @@ export async function signOut() {
 }
 
 /**
+ * The label that all objects of a stack have, for `may`.
+ * @type {(stack?: string) => Record<string, string>}
+ */
+export const stackLabels = (stack) =>
+  Object.fromEntries(stack ? [["com.docker.stack.namespace", stack]] : []);
+
+/**
  * Whether a rule of the user allows something. This only hides buttons; the daemon decides.
  * @param {string} verb
  * @param {string} kind

@@ -6,7 +6,7 @@ import { refresh } from "../core/resource.js";
 import { report, update } from "../core/state.js";
 import { html } from "../libraries.js";
 import { servicePlan } from "./changes.js";
-import { ask } from "./dialog.js";
+import { ask, choose } from "./dialog.js";
 
 /**
  * @typedef {object} Action
@@ -56,6 +56,18 @@ export async function attempt(action) {
  */
 export async function propose(action, plan, yes) {
   if (await ask(action.title, plan, yes)) await attempt(action);
+}
+
+/**
+ * Says what an action loses, and runs it if the user agrees.
+ * @param {Action} action
+ * @param {string[]} effects in sentences
+ * @param {string} yes
+ */
+export async function proposeLoss(action, effects, yes) {
+  const content = effects.map((text) => html`<p>${text}</p>`);
+  const choices = [{ id: "apply", text: yes, look: "danger" }];
+  if (await choose(action.title, content, choices)) await attempt(action);
 }
 
 /**

@@ -1,5 +1,5 @@
-// Cancels a deployment that is under way, and undoes one that has ended.
-/** @import { Deployment, DeploymentPlan } from "../types.js" */
+// Cancels a deployment that is under way, undoes one that has ended, and starts a stopped service.
+/** @import { Deployment, DeploymentPlan, Service } from "../types.js" */
 import { deploymentLink } from "../core/address.js";
 import { call } from "../core/api.js";
 import { deploymentTitle } from "../core/deployments.js";
@@ -49,17 +49,31 @@ async function cancel({ id, stack, state }) {
 }
 
 /** @param {Deployment} deployment */
-async function undo(deployment) {
+function undo(deployment) {
   const { id, stack } = deployment;
-  const path = `/skep/v1/deployments/${id}/undo`;
   const title = `Undo “${deploymentTitle(deployment)}” in ${stack}`;
+  return proposeDeployment({ title, object: id }, `/skep/v1/deployments/${id}/undo`, {}, "Undo");
+}
+
+/** @param {Service} service */
+export function start({ id, name, stack = name }) {
+  const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/start`;
+  const about = { title: `Start ${name}`, object: id };
+  return proposeDeployment(about, path, { services: [name] }, "Start");
+}
+
+/**
+ * Previews a request that starts a deployment, and goes to the deployment once it has started.
+ * @type {(about: { title: string, object: string }, path: string, json: object, yes: string) => Promise<void>}
+ */
+async function proposeDeployment(about, path, json, yes) {
   /** @type {DeploymentPlan} */
-  const preview = await call(`${path}?dryRun=true`, { json: {} });
+  const preview = await call(`${path}?dryRun=true`, { json });
   const send = async () => {
     // With the plan, the daemon refuses anything but what the user has seen.
-    const started = await call(path, { json: { plan: preview.plan } });
+    const started = await call(path, { json: { ...json, plan: preview.plan } });
     if (started.id) location.assign(deploymentLink(started.id));
   };
-  if (preview.refusals.length || !preview.changes) await ask(title, deploymentPlan(preview));
-  else await propose({ title, object: id, send }, deploymentPlan(preview), "Undo");
+  if (preview.refusals.length || !preview.changes) await ask(about.title, deploymentPlan(preview));
+  else await propose({ ...about, send }, deploymentPlan(preview), yes);
 }

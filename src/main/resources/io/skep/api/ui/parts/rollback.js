@@ -26,7 +26,7 @@ export function offeredRollback(service) {
 }
 
 /** @type {(service: Service, revision: number) => Promise<void>} */
-async function rollBack({ id, name }, revision) {
+export async function rollBack({ id, name }, revision) {
   const { Version } = await call(`/services/${id}`);
   await proposeForService({
     title: `Roll back ${name} to revision ${revision}`,

@@ -56,11 +56,11 @@ const decision = (service, { ready, revision }) =>
     >
       Promote…
     </button>
-    <button id="take-back" @click=${() => rollBack(service).catch(report)}>Roll back…</button>
+    <button id="take-back" @click=${() => rollBackUpdate(service).catch(report)}>Roll back…</button>
   </div>`;
 
 /** @type {(service: Service, revision: number) => Promise<void>} */
-const promote = ({ id, name, image }, revision) =>
+export const promote = ({ id, name, image }, revision) =>
   propose(
     {
       title: `Promote the canaries of ${name}`,
@@ -72,10 +72,10 @@ const promote = ({ id, name, image }, revision) =>
   );
 
 /** @param {Service} service */
-async function rollBack({ id, name }) {
+export async function rollBackUpdate({ id, name, canaries }) {
   const { Spec, Version } = await call(`/services/${id}`);
   await proposeForService({
-    title: `Roll back the canaries of ${name}`,
+    title: `Roll back ${canaries ? "the canaries of " : ""}${name}`,
     yes: "Roll back",
     object: id,
     path: `/services/${id}/update?version=${Version.Index}&rollback=previous`,

@@ -7,8 +7,8 @@ import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { changed, report, state } from "../core/state.js";
 import { html } from "../libraries.js";
-import { differences } from "../parts/changes.js";
 import { facts, sign } from "../parts/controls.js";
+import { remedies } from "./remedies.js";
 
 /** @type {(path: string) => Promise<LocalVolume[]>} */
 const load = async (path) => (await call(path)).volumes;
@@ -80,7 +80,7 @@ const oldCopy = (copy) =>
 export const copyFacts = (volume) =>
   html`<h3>On ${place(volume)}</h3>
     ${volume.problem && html`<p class="verdict failing">${volume.problem}</p>`}
-    ${differences(volume.next)}
+    ${remedies(volume.next)}
     ${facts([
       ["State", volume.state],
       ["Size", size(volume) || measureButton()],

@@ -11,7 +11,7 @@ import { html } from "../libraries.js";
 import { badge, facts, gauge, heading, pending, sign } from "../parts/controls.js";
 import { reversal } from "../parts/reversal.js";
 import { heldNotices } from "./approvals.js";
-import { OUTPUT_MILLIS, lastLines } from "./story.js";
+import { OUTPUT_MILLIS, lastLines } from "./output.js";
 
 const OUTPUT_LINES = 40;
 

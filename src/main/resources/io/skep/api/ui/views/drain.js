@@ -9,7 +9,8 @@ import { html } from "../libraries.js";
 import { steps } from "../parts/changes.js";
 import { gauge } from "../parts/controls.js";
 import { ask, choose } from "../parts/dialog.js";
-import { attempt, propose } from "../parts/proposal.js";
+import { AVAILABILITIES, setAvailability } from "../parts/membership.js";
+import { attempt, propose, proposeLoss } from "../parts/proposal.js";
 
 const POLICY_LABEL = "io.skep.data.move";
 const MOVE = { id: "move-data", text: "Move the data…", look: "primary" };
@@ -17,13 +18,6 @@ const LEAVE = { id: "leave-data", text: "Drain without the data", look: "danger"
 
 /** @type {(text: unknown, look?: string) => unknown} */
 const notice = (text, look = "failing") => html`<p class="verdict ${look}">${text}</p>`;
-
-/** @type {(id: string, availability: string) => Promise<void>} */
-export async function setAvailability(id, availability) {
-  const { Spec, Version } = await call(`/nodes/${id}`);
-  const json = { ...Spec, Availability: availability };
-  await call(`/nodes/${id}/update?version=${Version.Index}`, { json });
-}
 
 /**
  * Returns a current plan: a request that names its method accepts no outdated answer.
@@ -88,8 +82,8 @@ function effects({ services, deployments }) {
     .map((each) => [html`<h3>${each.service.name}</h3>`, steps(each)])}`;
 }
 
-/** @type {(node: Node, effect: string) => Promise<void>} */
-export async function drain(node, effect) {
+/** @param {Node} node */
+export async function drain(node) {
   const about = { title: `Drain ${node.name}`, object: node.id };
   if (!may("read", "service")) {
     const warning = notice(`Your roles lack read:service for all services, so Skep cannot show
@@ -103,6 +97,7 @@ export async function drain(node, effect) {
   const drainAsShown = { ...about, send: () => checkAndDrain(node, services) };
   const waiting = plan.services.filter(waitsForData).map((each) => each.service.name);
   if (!services.length && !waiting.length) {
+    const { effect } = AVAILABILITIES.drain;
     return propose(drainAsShown, [html`<p>${effect}</p>`, effects(plan)], "Drain");
   }
   if (!services.length) {
@@ -176,8 +171,9 @@ let polling = false;
 /**
  * The newest move of data from a node.
  * @param {Node} node
+ * @param {boolean} changeable whether the user may abort the move
  */
-export function moveProgress({ id, name }) {
+export function moveProgress({ id, name }, changeable) {
   if (state.past || !may("read", "service")) return "";
   const { value } = moves("/skep/v1/moves", polling ? Date.now() : state.live.index);
   const move = value?.moves.find((each) => each.from.id === id);
@@ -190,7 +186,7 @@ export function moveProgress({ id, name }) {
       ${bytes(progress.total)}`
     : "";
   const step = phase === "copying" ? html`copying ${copied}` : "stopping, to copy the rest";
-  const cancellable = !problem && parts.some((part) => !part.moved);
+  const abortable = changeable && !problem && parts.some((part) => !part.moved);
   return html`<div id="move">
     <h3>Move of data</h3>
     ${parts.map(
@@ -202,6 +198,14 @@ export function moveProgress({ id, name }) {
     )}
     ${waitsFor && notice(`Waiting: ${waitsFor}`, "changing")}
     ${problem && notice(`Aborted: ${problem}.${move.drain ? ` ${name} was not drained.` : ""}`)}
-    ${cancellable ? html`<p>To abort it: <code>skep data cancel ${move.id}</code></p>` : ""}
+    ${abortable ? html`<p><button id="abort-move" @click=${() => abort(move)}>Abort…</button></p>` : ""}
   </div>`;
+}
+
+/** @param {DataMove} move */
+function abort({ id, from, drain }) {
+  const send = () => call(`/skep/v1/nodes/${from.id}/moves/${id}/cancel`, { json: {} });
+  const effect = `What has not moved yet stays on ${from.name}${drain ? ", which is not drained" : ""}.`;
+  const action = { title: `Abort the move from ${from.name}`, object: from.id, send };
+  return proposeLoss(action, [effect], "Abort the move");
 }

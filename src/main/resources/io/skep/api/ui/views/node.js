@@ -9,21 +9,12 @@ import { moment, report, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, heading, pending, taskState, verdict } from "../parts/controls.js";
 import { isDown, meters, nodeVerdict } from "../parts/host.js";
-import { propose } from "../parts/proposal.js";
+import { AVAILABILITIES, proposeAvailability } from "../parts/membership.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
-import { drain, moveProgress, setAvailability } from "./drain.js";
+import { drain, moveProgress } from "./drain.js";
 import { nodeRemedy } from "./story.js";
 import { taskList } from "./tasks.js";
-
-const AVAILABILITIES = {
-  drain: { verb: "Drain", effect: "Its tasks move to other nodes, at the pace of their updates." },
-  pause: { verb: "Pause", effect: "Its tasks stay, and it gets no new ones." },
-  active: {
-    verb: "Activate",
-    effect: "It gets new tasks again. Running tasks move only in a rebalance.",
-  },
-};
 
 const inspections = resource((path) => call(path), 3000);
 
@@ -35,16 +26,13 @@ export function details(node) {
   return html`<aside>
     ${heading(node.name, linkWith({ node: null }), `${node.role} · ${node.availability}`)}
     ${verdict(nodeVerdict(node))} ${conditions(node)}
-    ${nodeRemedy(node)} ${heldNotices(node.id)} ${moveProgress(node)}
+    ${nodeRemedy(node)} ${heldNotices(node.id)} ${moveProgress(node, changeable)}
     <div class="bar">
       ${Object.entries(changeable ? AVAILABILITIES : {})
         .filter(([availability]) => availability !== node.availability)
         .map(
           ([availability, words]) =>
-            html`<button
-              id=${availability}
-              @click=${() => change(node, availability, words).catch(report)}
-            >
+            html`<button id=${availability} @click=${() => change(node, availability).catch(report)}>
               ${words.verb}…
             </button>`,
         )}
@@ -132,14 +120,8 @@ const taskRow = (task, words = task.wanted ? taskState(task) : "stopping") =>
     <span>${words}</span>
   </div>`;
 
-/**
- * @param {Node} node
- * @param {string} availability
- * @param {{ verb: string, effect: string }} words
- */
-function change(node, availability, { verb, effect }) {
-  if (availability === "drain") return drain(node, effect);
-  const send = () => setAvailability(node.id, availability);
-  const action = { title: `${verb} ${node.name}`, object: node.id, send };
-  return propose(action, html`<p>${effect}</p>`, verb);
-}
+/** @type {(node: Node, availability: string) => Promise<void>} */
+const change = (node, availability) =>
+  availability === "pause" || availability === "active"
+    ? proposeAvailability(node, availability)
+    : drain(node);

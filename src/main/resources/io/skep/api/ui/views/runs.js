@@ -8,7 +8,7 @@ import { resource } from "../core/resource.js";
 import { now, swarm } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
 import { pending, sign } from "../parts/controls.js";
-import { keptOutputs, lastLines } from "./story.js";
+import { keptOutputs, lastLines } from "./output.js";
 
 /** @type {Record<Run["state"], HealthState>} */
 const LOOKS = { running: "changing", completed: "healthy", failed: "failing", replaced: "idle" };

@@ -13,8 +13,9 @@ import { heldNotices } from "./approvals.js";
 import { canaryPanel } from "./canaries.js";
 import { configuration, constraints } from "./configuration.js";
 import { serviceVolumes } from "./data.js";
+import { lastOutput } from "./output.js";
 import { runs } from "./runs.js";
-import { lastOutput, story } from "./story.js";
+import { story } from "./story.js";
 import { tasks } from "./tasks.js";
 
 /** @param {Service} service */

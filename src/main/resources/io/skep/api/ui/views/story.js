@@ -1,25 +1,16 @@
-// Why a service is as it is: the events that led there, and the last words of failed tasks.
-/** @import { Node, Output, Service, Story } from "../types.js" */
-import { linkTo } from "../core/address.js";
+// Why a service or a node is as it is: the events that led there, and what to do.
+/** @import { Node, Service, Story } from "../types.js" */
 import { call } from "../core/api.js";
-import { plain } from "../core/format.js";
 import { allows } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { isTroubled, state } from "../core/state.js";
 import { html } from "../libraries.js";
-import { differences } from "../parts/changes.js";
 import { age, pending } from "../parts/controls.js";
-
-/** The lines of a task arrive shortly after its failure, without an event. */
-export const OUTPUT_MILLIS = 3000;
-const SHORT_LINES = 6;
+import { remedies } from "./remedies.js";
 
 const stories = resource(
   (object) => /** @type {Promise<Story>} */ (call(`/skep/v1/why/${object}?told=true`)),
   2000,
-);
-const outputs = resource(
-  async (id) => /** @type {Output[]} */ ((await call(`/skep/v1/services/${id}/output`)).tasks),
 );
 
 /** @param {Service} service */
@@ -58,7 +49,7 @@ const remedy = (story) =>
   story?.next.length
     ? html`<div id="remedy">
         <h3>What to do</h3>
-        ${differences(story.next)}
+        ${remedies(story.next)}
       </div>`
     : "";
 
@@ -67,43 +58,3 @@ export const nodeRemedy = (node) =>
   isTroubled(node) && !state.past
     ? remedy(stories(`node/${node.id}`, `${node.health.reason} ${node.availability}`).value)
     : "";
-
-/**
- * What is kept of the service's failed tasks, the newest first.
- * @param {Service} service
- * @param {boolean} anyway whether to ask although none of its present tasks has failed
- */
-export function keptOutputs(service, anyway = false) {
-  if (!allows(service, "logs") || !(anyway || service.tasks.some((task) => task.error))) return [];
-  return outputs(service.id, Math.floor(Date.now() / OUTPUT_MILLIS)).value ?? [];
-}
-
-/** @param {Service} service */
-export function lastOutput(service) {
-  const [output] = keptOutputs(service, !!service.failedDeployment);
-  if (!output || service.health.state === "healthy") return "";
-  const task = service.tasks.find((each) => each.id === output.task);
-  return html`<div id="output">
-    <div class="heading">
-      <h3>Last output</h3>
-      <span class="dim grow">${task?.name} on ${output.hostname}, ${age(output.time)}</span>
-      <a href=${linkTo("services", service.name, { tab: "tasks" })}>All failures</a>
-    </div>
-    ${lastLines(output, SHORT_LINES)}
-  </div>`;
-}
-
-/**
- * @param {Output} output
- * @param {number} most
- */
-export function lastLines({ lines, cut, healthCheck, note }, most = Infinity) {
-  const shown = lines.slice(-most).map((line) => plain(line.text));
-  const text = [...(cut || shown.length < lines.length ? ["…"] : []), ...shown].join("\n");
-  return html` ${text ? html`<pre>${text}</pre>` : html`<p class="dim">${note ?? "It printed nothing."}</p>`}
-  ${
-    healthCheck &&
-    html`<p class="dim">Its health check said:</p>
-      <pre>${plain(healthCheck)}</pre>`
-  }`;
-}

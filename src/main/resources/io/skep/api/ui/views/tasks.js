@@ -7,7 +7,7 @@ import { may } from "../core/session.js";
 import { swarm } from "../core/state.js";
 import { html, repeat } from "../libraries.js";
 import { age, badge, sign, taskState } from "../parts/controls.js";
-import { keptOutputs, lastLines } from "./story.js";
+import { keptOutputs, lastLines } from "./output.js";
 import { volumesOfTask } from "./volumes.js";
 
 const PAGE = 50;
