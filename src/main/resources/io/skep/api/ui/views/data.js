@@ -54,7 +54,8 @@ function size(copy) {
 }
 
 /** @param {VolumeCopy} copy */
-const place = ({ node }) => (node.state === "ready" ? node.name : `${node.name} (${node.state})`);
+export const place = ({ node }) =>
+  node.state === "ready" ? node.name : `${node.name} (${node.state})`;
 
 /** @type {(...parts: (string | number)[]) => string} */
 const dotted = (...parts) => parts.filter(Boolean).join(" · ");
@@ -69,7 +70,7 @@ export function summary(volume) {
   const old = volume.oldCopies.length;
   const copies = old && `${old} old ${old === 1 ? "copy" : "copies"}`;
   const policy = volume.policy && `policy ${volume.policy}`;
-  return dotted(`on ${place(volume)}`, size(volume), policy, copies);
+  return dotted(size(volume), policy, copies);
 }
 
 /** @param {LocalVolume["oldCopies"][number]} copy */
@@ -92,13 +93,18 @@ export const copyFacts = (volume) =>
 /** @param {Service} service */
 export function serviceVolumes({ name }) {
   const { value = [] } = localVolumes(name);
-  const line = (/** @type {LocalVolume} */ volume) =>
-    html`<div class="entry">
-      ${sign(look([volume]))}
-      <div>
-        <a href=${resourceLink("volumes", volume.name)}>${volume.name}</a>
-        <span class="dim">${summary(volume)}</span>
-      </div>
-    </div>`;
-  return value.length ? html`<div id="data"><h3>Local volumes</h3>${value.map(line)}</div>` : "";
+  return value.length
+    ? html`<div id="data"><h3>Local volumes</h3>${value.map(volumeEntry)}</div>`
+    : "";
 }
+
+/** @param {LocalVolume} volume */
+export const volumeEntry = (volume) =>
+  html`<div class="entry">
+    ${sign(look([volume]))}
+    <div>
+      <a href=${resourceLink("volumes", volume.name)}>${volume.name}</a> on ${place(volume)}
+      <span class="dim">${summary(volume)}</span>
+      ${volume.problem && html`<div class="failing">${volume.problem}</div>`}
+    </div>
+  </div>`;

@@ -10,7 +10,7 @@ import { moment, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, heading, search, sign } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
-import { copyFacts, localVolumes, look, measureButton, summary } from "./data.js";
+import { copyFacts, localVolumes, look, measureButton, place, summary } from "./data.js";
 import {
   CLUSTER_VOLUMES,
   clusterVolumes,
@@ -106,6 +106,10 @@ function row(item) {
   }
   const { copies = [] } = resource;
   const users = usersOf(resource).join(", ");
+  const problem = copies.find((each) => each.problem)?.problem;
+  const hosts = copies.length ? copies.map(place) : (resource.nodes ?? []).map((node) => node.name);
+  const where = hosts.length > 2 ? count(hosts.length, "node") : hosts.join(", ");
+  const about = [`used by ${users || "no service"}`, ...copies.map(summary)].filter(Boolean);
   return html`<a
     class="row"
     href=${linkWith({ kind, name: resource.name })}
@@ -114,12 +118,12 @@ function row(item) {
     <div class="line">
       <b class="grow">${resource.name}</b>
       ${resource.volume && html`<span>${volumeState(resource.volume)}</span>`}
-      ${copies.some((each) => each.problem) ? sign(look(copies)) : ""}
-      <span class="dim">${resource.subnets?.join(", ") || resource.driver}</span>
+      ${problem && sign(look(copies))}
+      <span class="dim">
+        ${where ? `on ${where}` : resource.subnets?.join(", ") || resource.driver}
+      </span>
     </div>
-    <div class="dim">
-      ${[`used by ${users || "no service"}`, ...copies.map(summary)].join(" · ")}
-    </div>
+    <div class=${problem ? "failing" : "dim"}>${problem ?? about.join(" · ")}</div>
   </a>`;
 }
 
