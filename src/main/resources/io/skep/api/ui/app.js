@@ -16,7 +16,7 @@ function draw() {
   drawing ||= requestAnimationFrame(() => {
     drawing = 0;
     const troubled = state.live.services.filter(isTroubled).length;
-    const place = [address.service, address.view, "Skep"].filter(Boolean).join(" · ");
+    const place = [address.parameters.stack ?? address.service, address.view, "Skep"].filter(Boolean).join(" · ");
     document.title = state.me && troubled ? `(${troubled}) ${place}` : place;
     const app = /** @type {HTMLElement} */ (document.getElementById("app"));
     render(state.me ? frame() : signInPage(), app);

@@ -38,6 +38,9 @@ export const linkWith = (parameters, service = address.service) =>
 /** @param {string} id that of a node, whose name need not be unique */
 export const nodeLink = (id) => linkTo("nodes", "", { node: id });
 
+/** @param {string} name */
+export const stackLink = (name) => linkTo("stacks", "", { stack: name });
+
 /** @param {string} id */
 export const deploymentLink = (id) => linkTo("deployments", "", { deployment: id });
 

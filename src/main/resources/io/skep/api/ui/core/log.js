@@ -4,7 +4,7 @@ import { call, pause, query, request, statusOf, wordsOf } from "./api.js";
 import { changed } from "./state.js";
 import { chunks, logLines } from "./streams.js";
 
-const PAGE = 1000;
+export const PAGE = 1000;
 
 /**
  * @typedef {object} Sink
@@ -18,6 +18,19 @@ const PAGE = 1000;
  */
 const sortable = (time) =>
   time.replace(/(?:\.(\d*))?Z$/, (_, part = "") => `.${part.padEnd(9, "0")}Z`);
+
+/**
+ * Returns the newest lines of a service before a place in its log, the oldest first.
+ * @param {string} service
+ * @param {{ limit: number, task?: string, search?: string, before?: string }} wanted
+ * @param {AbortSignal} signal
+ * @returns {Promise<Lines>}
+ */
+export async function readPage(service, wanted, signal) {
+  /** @type {Lines} */
+  const page = await call(`/skep/v1/services/${service}/lines${query(wanted)}`, { signal });
+  return { ...page, lines: page.lines.map((line) => ({ ...line, time: sortable(line.time) })) };
+}
 
 export class Log {
   /** Where the lines before the loaded ones begin; undefined if there are none. */
@@ -42,6 +55,14 @@ export class Log {
 
   close() {
     this.#end.abort();
+  }
+
+  /**
+   * Notes that the lines before a time were dropped, so that they can be loaded again.
+   * @param {string} time
+   */
+  dropBefore(time) {
+    this.older = time;
   }
 
   /** Loads the newest lines and follows the log, also after a break, until it is closed. */
@@ -74,12 +95,9 @@ export class Log {
     this.loading = true;
     changed();
     try {
-      const asked = query({ limit: PAGE, task, search, before: this.older });
-      /** @type {Lines} */
-      const page = await call(`/skep/v1/services/${service}/lines${asked}`, {
-        signal: this.#end.signal,
-      });
-      const lines = page.lines.map((line) => ({ ...line, time: sortable(line.time) }));
+      const wanted = { limit: PAGE, task, search, before: this.older };
+      const page = await readPage(service, wanted, this.#end.signal);
+      const { lines } = page;
       lines.forEach((line) => this.#note(line));
       this.older = page.older;
       this.missing = [...new Set(page.missing?.map((each) => each.reason))];

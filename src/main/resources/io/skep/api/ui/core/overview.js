@@ -4,7 +4,7 @@ import { linkWith, replace } from "./address.js";
 import { call, pause, request, statusOf, wordsOf } from "./api.js";
 import { eventAt } from "./events.js";
 import { endSession, loadRights } from "./session.js";
-import { report, state, update } from "./state.js";
+import { report, state, swarm, update } from "./state.js";
 import { chunks, lines } from "./streams.js";
 
 /** The daemon sends something every ten seconds. */
@@ -28,6 +28,17 @@ const healthOf = ({ health, failedDeployment }) =>
   failedDeployment && health.state === "idle"
     ? { ...health, state: "degraded", rank: 1, reason: "it failed in the last deployment" }
     : health;
+
+/**
+ * The daemon's verdict of a stack, unless the page has judged one of its services to be worse.
+ * @param {string} name
+ * @param {Service[]} services the worst first
+ */
+export function stackHealth(name, [worst]) {
+  const whole = swarm().stacks[name]?.health;
+  if (whole && whole.rank <= worst.health.rank) return whole;
+  return { ...worst.health, reason: `${worst.name}: ${worst.health.reason}` };
+}
 
 /**
  * Gives services and nodes their tasks, and puts those first that need attention.

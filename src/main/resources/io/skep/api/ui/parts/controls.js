@@ -1,7 +1,7 @@
 // Small pieces of several views.
 /** @import { Service, Task, Verdict } from "../types.js" */
-import { address, linkTo, linkWith, replace } from "../core/address.js";
-import { ago, clock, duration } from "../core/format.js";
+import { address, linkTo, linkWith, replace, stackLink } from "../core/address.js";
+import { ago, capital, clock, duration } from "../core/format.js";
 import { compare } from "../core/overview.js";
 import { now, swarm } from "../core/state.js";
 import { html, live } from "../libraries.js";
@@ -111,6 +111,17 @@ export const heading = (title, back, beside) =>
     <span class="grow dim">${beside}</span>
     <a class="close button quiet" href=${back} aria-label="Close the details">✕</a>
   </div>`;
+
+/** @param {string | undefined} name that of a stack; without one there is no link */
+export const stackName = (name) => name && html`<a class="stack" href=${stackLink(name)}>${name}</a>`;
+
+/** @type {(names: string[], chosen: string) => unknown} */
+export const tabBar = (names, chosen) =>
+  html`<nav class="tabs" aria-label="Details">
+    ${names.map(
+      (tab) => html`<a href=${linkWith({ tab })} aria-current=${tab === chosen}>${capital(tab)}</a>`,
+    )}
+  </nav>`;
 
 /**
  * Names with values. Those without a value are left out.

@@ -1,18 +1,23 @@
 // <skep-log>: the lines of a log. There are too many to draw anew, so it adds each line once.
+/** @import { Sink } from "../core/log.js" */
 /** @import { Line } from "../types.js" */
-import { clock, plain } from "../core/format.js";
+import { clock, count, plain } from "../core/format.js";
 import { Log } from "../core/log.js";
+import { StackLog } from "../core/stacklog.js";
 import { changed, state } from "../core/state.js";
+import { html, keyed } from "../libraries.js";
 
 /** While the end is shown, the oldest lines beyond these are dropped. They can be loaded again. */
-const MOST_LINES = 20_000;
+const MAX_FOLLOWED_LINES = 20_000;
+/** The limit while the user has scrolled back. */
+const MAX_LINES = 100_000;
 
 /** @type {(tag: string, className: string, textContent: string) => HTMLElement} */
 const element = (tag, className, textContent) =>
   Object.assign(document.createElement(tag), { className, textContent });
 
-export class Pane extends HTMLElement {
-  /** @type {Log | undefined} */
+class Pane extends HTMLElement {
+  /** @type {Log | StackLog | undefined} */
   log;
   /** @type {Line[]} */
   lines = [];
@@ -22,17 +27,18 @@ export class Pane extends HTMLElement {
   #sizes = new ResizeObserver(() => this.#settle());
 
   connectedCallback() {
-    const { service = "", task, search } = this.dataset;
+    const { service = "", services, task, search } = this.dataset;
     this.onscroll = () => {
       // New lines move the end away too, but only the user scrolls up.
       const near = this.scrollHeight - this.scrollTop - this.clientHeight < 20;
       this.#atEnd = near || (this.#atEnd && this.scrollTop >= this.#top);
       this.#top = this.scrollTop;
     };
-    this.log = new Log(
-      { service, task, search },
-      { older: (lines) => this.#prepend(lines), newer: (line) => this.#insert(line) },
-    );
+    /** @type {Sink} */
+    const sink = { older: (lines) => this.#prepend(lines), newer: (line) => this.#insert(line) };
+    this.log = services
+      ? new StackLog({ services: services.split(" "), search }, sink)
+      : new Log({ service, task, search }, sink);
     this.log.open();
     this.#sizes.observe(this);
   }
@@ -60,10 +66,10 @@ export class Pane extends HTMLElement {
     const at = this.lines.findLastIndex((each) => each.time <= line.time) + 1;
     this.insertBefore(this.#row(line), at < this.lines.length ? this.children[at] : null);
     this.lines.splice(at, 0, line);
-    if (this.log && this.lines.length > MOST_LINES * (this.#atEnd ? 1 : 5)) {
+    if (this.log && this.lines.length > (this.#atEnd ? MAX_FOLLOWED_LINES : MAX_LINES)) {
       this.lines.shift();
       this.firstChild?.remove();
-      this.log.older = this.lines[0].time;
+      this.log.dropBefore(this.lines[0].time);
     }
     this.#settle();
   }
@@ -97,6 +103,43 @@ export class Pane extends HTMLElement {
 }
 
 customElements.define("skep-log", Pane);
+
+export const pane = () => /** @type {Pane | null} */ (document.getElementById("log"));
+
+/**
+ * The log of a service or of one of its tasks, or the merged log of several services, below a line
+ * that says how much of it is shown.
+ * @param {{ service?: string, task?: string, services?: string[], search?: string }} wanted by IDs
+ */
+export function logPane({ service = "", task = "", services = [], search = "" }) {
+  const { log, lines = [] } = pane() ?? {};
+  const amount = count(lines.length, search ? "matching line" : "line");
+  const extent = log?.older
+    ? `The newest ${amount}.`
+    : lines.length
+      ? `${amount}, from the beginning.`
+      : search
+        ? "No line of the whole log contains this."
+        : "No output.";
+  const canLoad = log?.older && lines.length < MAX_LINES;
+  return html`<div id="extent" class="bar status">
+      <span class="dim">${!log || log.loading ? "Loading…" : extent}</span>
+      ${canLoad ? html`<button id="older" class="link" ?disabled=${log.loading} @click=${() => log.loadOlder()}>Load older</button>` : ""}
+      ${log?.trouble && html`<span class="failing">${log.trouble}</span>`}
+      ${log?.missing.map((reason) => html`<span class="degraded">Lines are missing: ${reason}</span>`)}
+    </div>
+    ${keyed(
+      `${service} ${task} ${services} ${search}`,
+      html`<skep-log
+        id="log"
+        tabindex="0"
+        data-service=${service}
+        data-services=${services.join(" ")}
+        data-task=${task}
+        data-search=${search}
+      ></skep-log>`,
+    )}`;
+}
 
 /**
  * @param {string} text

@@ -9,11 +9,13 @@ import * as nodes from "./nodes.js";
 import * as resources from "./resources.js";
 import * as revisions from "./revisions.js";
 import * as services from "./services.js";
+import * as stacks from "./stacks.js";
 import * as timeline from "./timeline.js";
 
 /** @type {Record<string, View>} */
 export const VIEWS = {
   services,
+  stacks,
   deployments,
   timeline,
   nodes,
@@ -24,7 +26,7 @@ export const VIEWS = {
 };
 
 /** @param {string} view */
-export const keyOf = (view) => "1d234567"[Object.keys(VIEWS).indexOf(view)];
+export const keyOf = (view) => "1sd234567"[Object.keys(VIEWS).indexOf(view)];
 
 /** @type {Record<string, [verb: string, kind: string]>} */
 const NEEDS = {

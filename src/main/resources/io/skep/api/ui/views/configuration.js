@@ -1,13 +1,13 @@
 // The spec of a service, with links to what it uses.
 /** @import { Service } from "../types.js" */
-import { linkTo, resourceLink } from "../core/address.js";
+import { resourceLink } from "../core/address.js";
 import { call, query } from "../core/api.js";
 import { bytes, cores, count, duration } from "../core/format.js";
 import { reportOf } from "../core/report.js";
 import { resource } from "../core/resource.js";
 import { moment } from "../core/state.js";
 import { html } from "../libraries.js";
-import { facts, pending, sign } from "../parts/controls.js";
+import { facts, pending, sign, stackName } from "../parts/controls.js";
 import { allResources } from "./resources.js";
 import { variables } from "./variables.js";
 import { mountSource } from "./volumes.js";
@@ -57,7 +57,7 @@ function specFacts(spec, { stack, command, ports, placement }) {
   const template = spec.TaskTemplate;
   const container = template.ContainerSpec ?? {};
   return facts([
-    ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
+    ["Stack", stackName(stack)],
     ["Image", container.Image],
     ["Replicas", spec.Mode?.Replicated?.Replicas],
     ["Command", command?.join(" ")],

@@ -8,7 +8,7 @@ import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { moment, now, state, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
-import { badge, facts, gauge, heading, pending, sign } from "../parts/controls.js";
+import { badge, facts, gauge, heading, pending, sign, stackName } from "../parts/controls.js";
 import { reversal } from "../parts/reversal.js";
 import { heldNotices } from "./approvals.js";
 import { OUTPUT_MILLIS, lastLines } from "./output.js";
@@ -85,10 +85,9 @@ function content(deployment) {
     ${heldNotices(id)}
     <div class="bar">
       ${!state.past && may("update", "service", deployment.labels) ? reversal(deployment) : ""}
-      <a class="button" href=${linkTo("services", "", { stack })}>Services</a>
     </div>
     ${facts([
-      ["Stack", stack],
+      ["Stack", stackName(stack)],
       ["Author", deployment.by],
       ["Approved by", deployment.approver],
       ["Commit", deployment.commit],

@@ -4,7 +4,7 @@
 import { address, linkWith, matches, replace } from "../core/address.js";
 import { deploymentTitle, deployments } from "../core/deployments.js";
 import { html, keyed } from "../libraries.js";
-import { age, badge, search, sign } from "../parts/controls.js";
+import { age, badge, search, sign, stackName } from "../parts/controls.js";
 import { wrappingList, wrappingStep } from "../parts/list.js";
 import { details, look, progressWords, stateWords } from "./deployment.js";
 
@@ -47,16 +47,12 @@ export function view() {
 function row(deployment) {
   const { id, stack, by, startedAt, reason } = deployment;
   const note = reason ?? progressWords(deployment);
-  return html`<a
-    class="row signed"
-    href=${linkWith({ deployment: id })}
-    aria-current=${isChosen(deployment)}
-  >
+  return html`<div class="row signed" aria-current=${isChosen(deployment)}>
     ${sign(look(deployment))}
     <div class="line">
-      <b class="grow">${deploymentTitle(deployment)}</b>
+      <a class="cover grow" href=${linkWith({ deployment: id })}>${deploymentTitle(deployment)}</a>
       ${badge(look(deployment), stateWords(deployment))}
     </div>
-    <div class="dim">${stack} · ${by}, ${age(startedAt)}${note && ` · ${note}`}</div>
-  </a>`;
+    <div class="dim">${stackName(stack)} · ${by}, ${age(startedAt)}${note && ` · ${note}`}</div>
+  </div>`;
 }

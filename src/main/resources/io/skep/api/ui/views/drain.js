@@ -7,7 +7,7 @@ import { may } from "../core/session.js";
 import { state } from "../core/state.js";
 import { html } from "../libraries.js";
 import { steps } from "../parts/changes.js";
-import { gauge } from "../parts/controls.js";
+import { gauge, stackName } from "../parts/controls.js";
 import { ask, choose } from "../parts/dialog.js";
 import { AVAILABILITIES, setAvailability } from "../parts/membership.js";
 import { attempt, propose, proposeLoss } from "../parts/proposal.js";
@@ -75,7 +75,10 @@ const waitsForData = ({ tasks }) => tasks.some((task) => task.error?.includes("w
 function effects({ services, deployments }) {
   const waits = (/** @type {Plan} */ plan) => +plan.tasks.some((task) => task.error);
   return html`${deployments?.map(({ stack }) =>
-    notice(`A deployment of ${stack} is under way; its new tasks are not shown.`, "degraded"),
+    notice(
+      html`A deployment of ${stackName(stack)} is under way; its new tasks are not shown.`,
+      "degraded",
+    ),
   )}
   ${services
     .toSorted((a, b) => waits(b) - waits(a))

@@ -1,31 +1,29 @@
 // The output of all tasks of a service in the order of time, and a shell in any of them.
 /** @import { Service } from "../types.js" */
-/** @import { Pane } from "../parts/pane.js" */
 import { address, linkWith, replace } from "../core/address.js";
 import { query, request } from "../core/api.js";
-import { ago, count } from "../core/format.js";
+import { ago } from "../core/format.js";
 import { compare } from "../core/overview.js";
 import { allows, reportOf } from "../core/report.js";
 import { changed, chosenService, report, state } from "../core/state.js";
-import { html, keyed } from "../libraries.js";
+import { html } from "../libraries.js";
 import { search, select, serviceChooser } from "../parts/controls.js";
+import { logPane, pane } from "../parts/pane.js";
 import { shellButton, shellPanel } from "./shell.js";
-import "../parts/pane.js";
 
 const MOST_CHOICES = 200;
 let downloading = false;
-
-const pane = () => /** @type {Pane | null} */ (document.getElementById("log"));
 
 /** @param {number} by */
 export const move = (by) => pane()?.scrollBy(0, 60 * by);
 
 export function view() {
   const service = chosenService();
+  const { task, q } = address.parameters;
   const readable = service && allows(service, "logs");
   return html`<section>
       <div class="bar">${serviceChooser()} ${readable ? controls(service) : ""}</div>
-      ${readable ? log(service) : html`<p class="empty">${whyNot(service)}</p>`}
+      ${readable ? logPane({ service: service.id, task, search: q }) : html`<p class="empty">${whyNot(service)}</p>`}
     </section>
     ${shellPanel()}`;
 }
@@ -54,36 +52,6 @@ function controls(service) {
       Download
     </button>
     ${allows(service, "exec") ? shellButton(service) : ""}`;
-}
-
-/** @param {Service} service */
-function log({ id }) {
-  const { task = "", q = "" } = address.parameters;
-  const { log, lines = [] } = pane() ?? {};
-  const amount = count(lines.length, q ? "matching line" : "line");
-  const extent = log?.older
-    ? `The newest ${amount}.`
-    : lines.length
-      ? `${amount}, from the beginning.`
-      : q
-        ? "No line of the whole log contains this."
-        : "No output.";
-  return html`<div id="extent" class="bar status">
-      <span class="dim">${!log || log.loading ? "Loading…" : extent}</span>
-      ${log?.older && html`<button id="older" class="link" ?disabled=${log.loading} @click=${() => log.loadOlder()}>Load older</button>`}
-      ${log?.trouble && html`<span class="failing">${log.trouble}</span>`}
-      ${log?.missing.map((reason) => html`<span class="degraded">Lines are missing: ${reason}</span>`)}
-    </div>
-    ${keyed(
-      `${id} ${task} ${q}`,
-      html`<skep-log
-        id="log"
-        tabindex="0"
-        data-service=${id}
-        data-task=${task}
-        data-search=${q}
-      ></skep-log>`,
-    )}`;
 }
 
 /** @param {Service} service */

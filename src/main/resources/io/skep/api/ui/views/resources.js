@@ -8,7 +8,7 @@ import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { moment, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
-import { facts, heading, search, sign } from "../parts/controls.js";
+import { facts, heading, search, sign, stackName } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
 import { copyFacts, localVolumes, look, measureButton, place, summary } from "./data.js";
 import {
@@ -52,7 +52,7 @@ function volumes() {
 }
 
 /** @type {(kind: string) => Resource[]} */
-const ofKind = (kind) =>
+export const ofKind = (kind) =>
   kind === CLUSTER_VOLUMES
     ? clusterVolumes().map((volume) => ({
         id: volume.id,
@@ -140,7 +140,7 @@ const details = (
     ${heading(name, linkWith({ kind: null, name: null }), kind.slice(0, -1))}
     ${volume && volumeFacts(volume)}
     ${facts([
-      ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
+      ["Stack", stackName(stack)],
       ["Driver", driver],
       ["Subnets", subnets],
       ["Used on", nodes?.map(nodeName)],

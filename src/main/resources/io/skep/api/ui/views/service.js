@@ -1,11 +1,11 @@
 // The details of one service: its verdict, what can be done to it, and its tabs.
 /** @import { Service } from "../types.js" */
 import { address, deploymentLink, linkTo, linkWith } from "../core/address.js";
-import { capital, clock, withoutDigest } from "../core/format.js";
+import { clock, withoutDigest } from "../core/format.js";
 import { allows, reportOf } from "../core/report.js";
 import { report, state } from "../core/state.js";
 import { html } from "../libraries.js";
-import { heading, replicas, verdict } from "../parts/controls.js";
+import { heading, replicas, stackName, tabBar, verdict } from "../parts/controls.js";
 import { offeredRollback } from "../parts/rollback.js";
 import { restart, restartVerb, scale } from "../parts/update.js";
 import { usageCharts } from "../parts/usage.js";
@@ -24,8 +24,9 @@ export function details(service) {
   const tabs = { overview, ...(service.job && !state.past && { runs }), tasks, configuration };
   const asked = address.parameters.tab ?? "";
   const chosen = Object.hasOwn(tabs, asked) ? asked : "overview";
-  const { name, image, mode, health, nextRun, failedDeployment } = service;
-  const beside = `${replicas(service)} · ${mode} · ${withoutDigest(image)}`;
+  const { name, stack, image, mode, health, nextRun, failedDeployment } = service;
+  const about = `${replicas(service)} · ${mode} · ${withoutDigest(image)}`;
+  const beside = stack ? html`in ${stackName(stack)} · ${about}` : about;
   const unmet = reportOf(service)?.constraints.some((each) => each.nodes === 0);
   return html`<aside>
     ${heading(name, linkWith({ tab: null }, ""), beside)} ${verdict(health)}
@@ -38,13 +39,7 @@ export function details(service) {
     ${unmet ? html`<div id="unmet">${constraints(service)}</div>` : ""}
     ${nextRun && html`<p id="next-run">Scheduled: next run ${clock(nextRun)}</p>`}
     ${heldNotices(service.id)} ${canaryPanel(service)} ${actions(service)}
-    <nav class="tabs" aria-label="Details">
-      ${Object.keys(tabs).map(
-        (tab) =>
-          html`<a href=${linkWith({ tab })} aria-current=${tab === chosen}>${capital(tab)}</a>`,
-      )}
-    </nav>
-    ${tabs[chosen](service)}
+    ${tabBar(Object.keys(tabs), chosen)} ${tabs[chosen](service)}
   </aside>`;
 }
 

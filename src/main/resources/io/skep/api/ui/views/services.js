@@ -3,10 +3,10 @@
 /** @import { Rows } from "../parts/list.js" */
 import { address, linkWith, matches, replace } from "../core/address.js";
 import { clock, count, withoutDigest } from "../core/format.js";
-import { worstFirst } from "../core/overview.js";
+import { stackHealth, worstFirst } from "../core/overview.js";
 import { changed, chosenService, isTroubled, swarm } from "../core/state.js";
 import { html, keyed } from "../libraries.js";
-import { badge, heading, replicas, search, sign } from "../parts/controls.js";
+import { badge, heading, replicas, search, sign, stackName } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
 import { details } from "./service.js";
 
@@ -36,8 +36,7 @@ function rows() {
   );
   /** @type {Stack[]} */
   const stacks = [...Map.groupBy(shown, (each) => each.stack ?? "")].map(([name, services]) => {
-    const [worst, whole] = [services[0].health, swarm().stacks[name]?.health];
-    const health = whole && whole.rank <= worst.rank ? whole : worst;
+    const health = stackHealth(name, services);
     return { kind: "stack", id: `stack ${name}`, name, health, services };
   });
   stacks.sort((a, b) => a.health.rank - b.health.rank || +!a.name - +!b.name || worstFirst(a, b));
@@ -121,10 +120,18 @@ const opener = (name, open) => () => {
 /** @param {Stack} stack */
 function head({ name, health, services }) {
   const open = opened.get(name) !== false;
-  return html`<button class="group" aria-expanded=${open} @click=${opener(name, !open)}>
-    <span class="dim">${open ? "▾" : "▸"}</span><b>${name || "Without a stack"}</b>
+  return html`<div class="group">
+    <button
+      class="cover quiet"
+      aria-label="Services of ${name || "no stack"}"
+      aria-expanded=${open}
+      @click=${opener(name, !open)}
+    >
+      ${open ? "▾" : "▸"}
+    </button>
+    <b>${stackName(name) || "Without a stack"}</b>
     <span class="dim grow">${count(services.length, "service")}</span>${badge(health)}
-  </button>`;
+  </div>`;
 }
 
 /** @param {More} item */
