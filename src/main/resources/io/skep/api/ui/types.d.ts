@@ -165,6 +165,12 @@ export interface Lines {
   missing?: { task: string; reason: string }[];
 }
 
+export interface Domain {
+  domain: string;
+  service: string;
+  certificate: { state: string; summary: string };
+}
+
 export interface Named {
   id: string;
   name: string;

@@ -13,6 +13,7 @@ import { heldNotices } from "./approvals.js";
 import { canaryPanel } from "./canaries.js";
 import { configuration, constraints } from "./configuration.js";
 import { serviceVolumes } from "./data.js";
+import { domains } from "./domains.js";
 import { lastOutput } from "./output.js";
 import { runs } from "./runs.js";
 import { story } from "./story.js";
@@ -47,8 +48,8 @@ export function details(service) {
 const overview = (service) =>
   state.past
     ? tasks(service)
-    : html`${lastOutput(service)} ${story(service)} ${serviceVolumes(service)}
-      ${usageCharts("services", service.id)}`;
+    : html`${lastOutput(service)} ${story(service)} ${domains({ service: service.name })}
+      ${serviceVolumes(service)} ${usageCharts("services", service.id)}`;
 
 /** @param {Service} service */
 function actions(service) {

@@ -22,6 +22,7 @@ import {
 import { logPane } from "../parts/pane.js";
 import { localVolumes, volumeEntry } from "./data.js";
 import { look, stateWords } from "./deployment.js";
+import { domains } from "./domains.js";
 import { ofKind } from "./resources.js";
 import { CLUSTER_VOLUMES, volumeState } from "./volumes.js";
 
@@ -48,7 +49,8 @@ const section = (id, title, entries) =>
 
 /** @type {(name: string, services: Service[]) => unknown} */
 const overview = (name, services) =>
-  html`${section("stack-services", "Services", services.map(serviceEntry))}
+  html`${services.length ? domains({ stack: name }) : ""}
+  ${section("stack-services", "Services", services.map(serviceEntry))}
   ${section("stack-volumes", "Volumes", volumeEntries(services))}
   ${section("stack-deployments", "Deployments", deploymentEntries(name))}`;
 
