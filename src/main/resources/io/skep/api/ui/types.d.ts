@@ -204,6 +204,9 @@ export interface LocalVolume extends VolumeCopy {
   oldCopies: (VolumeCopy & { left: boolean })[];
   problem: string;
   next: string[];
+  lastBackup?: string;
+  /** Missing if a manager of an earlier release has answered. */
+  needsBackup?: boolean;
 }
 
 export interface ClusterVolume {

@@ -2,7 +2,7 @@
 /** @import { HealthState, LocalVolume, Service, VolumeCopy } from "../types.js" */
 import { resourceLink } from "../core/address.js";
 import { call, query } from "../core/api.js";
-import { bytes } from "../core/format.js";
+import { ago, bytes } from "../core/format.js";
 import { resource } from "../core/resource.js";
 import { may } from "../core/session.js";
 import { changed, report, state } from "../core/state.js";
@@ -73,6 +73,15 @@ export function summary(volume) {
   return dotted(size(volume), policy, copies);
 }
 
+/**
+ * The age of the last backup; empty if the manager keeps no record of backups.
+ * @param {LocalVolume} volume
+ */
+function lastBackup({ lastBackup: time, needsBackup }) {
+  if (!time && needsBackup === undefined) return "";
+  return html`<span class="backup ${needsBackup ? "degraded" : ""}">${time ? ago(time) : "none"}</span>`;
+}
+
 /** @param {LocalVolume["oldCopies"][number]} copy */
 const oldCopy = (copy) =>
   dotted(`${copy.name} on ${place(copy)}`, copy.state, size(copy), copy.left ? "left behind" : "");
@@ -86,6 +95,7 @@ export const copyFacts = (volume) =>
       ["State", volume.state],
       ["Size", size(volume) || measureButton()],
       ["Users", volume.users.map(({ name, exists }) => (exists ? name : `${name} (removed)`))],
+      ["Last backup", lastBackup(volume)],
       ["Policy", volume.policy],
       ["Old copies", volume.oldCopies.map(oldCopy)],
     ])}`;
@@ -99,12 +109,15 @@ export function serviceVolumes({ name }) {
 }
 
 /** @param {LocalVolume} volume */
-export const volumeEntry = (volume) =>
-  html`<div class="entry">
+export function volumeEntry(volume) {
+  const backup = lastBackup(volume);
+  return html`<div class="entry">
     ${sign(look([volume]))}
     <div>
       <a href=${resourceLink("volumes", volume.name)}>${volume.name}</a> on ${place(volume)}
-      <span class="dim">${summary(volume)}</span>
+      <span class="dim">${summary(volume) && `· ${summary(volume)}`}</span>
+      ${backup && html`<div class="dim">Last backup: ${backup}</div>`}
       ${volume.problem && html`<div class="failing">${volume.problem}</div>`}
     </div>
   </div>`;
+}
