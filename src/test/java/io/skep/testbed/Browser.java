@@ -67,6 +67,33 @@ public final class Browser implements AutoCloseable {
     soon(() -> find(selector + ":not(:disabled)").click());
   }
 
+  /** Clicks the first such element that has this text. */
+  public void clickText(String selector, String text) {
+    soon(
+        () ->
+            driver.findElements(By.cssSelector(selector)).stream()
+                .filter(each -> each.getText().contains(text))
+                .findFirst()
+                .orElseThrow()
+                .click());
+  }
+
+  /**
+   * Answers the page's requests for a path with this JSON, until the page is loaded again. The
+   * array {@code window.faked} collects those requests.
+   */
+  public void fake(String path, String json) {
+    run(
+        """
+        const [prefix, json] = arguments, real = fetch;
+        window.faked ??= [];
+        window.fetch = async (path, options) =>
+          path.startsWith(prefix) && faked.push(path) ? new Response(json) : real(path, options);
+        """,
+        path,
+        json);
+  }
+
   /** Goes to another address of the same page. */
   public void go(String fragment) {
     run("location.hash = arguments[0]", fragment);

@@ -10,6 +10,8 @@ import io.skep.testbed.Browser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,17 +30,18 @@ final class DashboardDataTest {
   private static Browser browser;
   private static StagedNode alpha;
   private static StagedNode beta;
+  private static String address;
   private static String admin;
 
   @BeforeAll
   static void start() throws IOException {
     browser = new Browser();
-    browser.resize(1280, 800);
     alpha = new StagedNode(folder, "alpha", IMAGES);
     beta = new StagedNode(folder, "beta", IMAGES);
     alpha.keepVolumesIn(Files.createDirectory(folder.resolve("alpha-volumes")));
     beta.keepVolumesIn(Files.createDirectory(folder.resolve("beta-volumes")));
-    beta.daemon().join(alpha.daemon(), alpha.daemon().init(), "Worker");
+    address = alpha.daemon().init();
+    beta.daemon().join(alpha.daemon(), address, "Worker");
     await().until(() -> get("/nodes").findValuesAsText("Hostname").size() == 2);
     skep("access", "enable");
     admin = tokenOf("adam", "admin");
@@ -59,6 +62,7 @@ final class DashboardDataTest {
 
   @BeforeEach
   void begin() {
+    browser.resize(1280, 800);
     browser.go("nodes?node=beta");
     signIn("adam", admin);
   }
@@ -164,8 +168,9 @@ final class DashboardDataTest {
     browser.click("#apply");
     browser.see("#move", "copying", "sum has to finish first");
     browser.photograph("moving");
-    String[] command = browser.find("#move code").getText().split(" ");
-    skep(command[1], command[2], command[3]);
+    browser.click("#abort-move");
+    browser.see("dialog", "stays on beta, which is not drained");
+    browser.click("#apply");
     browser.see("#move", "still on beta", "it was cancelled", "beta was not drained");
     assertThat(availability()).isEqualTo("active");
   }
@@ -189,9 +194,11 @@ final class DashboardDataTest {
         .isEqualTo("never");
     await().until(() -> get("/tasks").findValuesAsText("State").contains("pending"));
     assertThat(alpha.running("stuck")).isEmpty();
-    browser.click("#active");
+    browser.go("services/stuck");
+    browser.clickText("#remedy button", "Activate beta");
     browser.click("#apply");
     awaitRunning(beta, "stuck");
+    browser.go("nodes?node=beta");
 
     // A service that waits already can still be moved.
     browser.click("#drain");
@@ -240,7 +247,7 @@ final class DashboardDataTest {
     browser.see("[data-node=alpha] .tile.degraded", "shop");
 
     browser.go("resources?kind=volumes&name=shop_data");
-    browser.see("#resources", "used by shop", "on alpha", "policy 5m", "1 old copy");
+    browser.see("#resources", "on alpha", "has started without its data");
     browser.see("aside", "shop.1", "shop_data on beta", "left behind", "skep data return shop.1");
     String measurements =
         "return performance.getEntriesByType('resource').filter(each => each.name.includes('sizes=1')).length";
@@ -252,10 +259,74 @@ final class DashboardDataTest {
     assertThat(browser.overflows()).isFalse();
     browser.resize(1280, 800);
 
-    alpha.daemon().post("/skep/v1/services/shop/data/accept", "{}");
+    browser.clickText(".remedy button", "Accept the loss");
+    browser.see("dialog", "shop.1 goes on without the data in volume shop_data on beta");
+    browser.click("#apply.danger");
+    browser.see("#resources", "used by shop", "on alpha", "policy 5m", "1 old copy");
     browser.miss("aside .verdict");
     browser.see("aside .entry .healthy", "●");
     browser.expect(measurements, "1");
+  }
+
+  @Test
+  void aVolumeShowsTheAgeOfItsLastBackup() throws IOException {
+    serve("ledger");
+    browser.go("services/ledger");
+    browser.see("#data .backup.degraded", "none");
+    JsonNode data = get("/skep/v1/data?service=ledger");
+    data.withObject("/volumes/0")
+        .put("needsBackup", false)
+        .put("lastBackup", Instant.now().minus(Duration.ofHours(50)).toString());
+    browser.fake("/skep/v1/data", data.toString());
+    browser.go("resources?kind=volumes&name=ledger_data");
+    browser.see("aside .backup:not(.degraded)", "2 d ago");
+  }
+
+  @Test
+  void aSlotReturnsToItsDataWithAButtonOnAPhone() throws IOException {
+    serve("notes");
+    setAvailability("beta", "drain");
+    awaitRunning(alpha, "notes");
+    setAvailability("beta", "active");
+    browser.resize(390, 800);
+    browser.go("services/notes");
+    browser.see("#remedy", "Accept the loss");
+    browser.photograph("remedies-phone");
+    browser.clickText("#remedy button", "Return to the older copy");
+    browser.see("dialog", "restarts on beta", "It loses what it has written to volume notes_data");
+    browser.photograph("return-phone");
+    assertThat(beta.running("notes")).isEmpty();
+    browser.click("#apply");
+    awaitRunning(beta, "notes");
+    assertThat(rows("beta", "notes")).hasContent("mine");
+  }
+
+  @Test
+  void aStackIsShownWhileANodeIsDownAndTheNodeIsRemovedWithAButton() throws IOException {
+    try (StagedNode gamma = new StagedNode(folder, "gamma", IMAGES)) {
+      gamma.daemon().join(alpha.daemon(), address, "Worker");
+      alpha
+          .daemon()
+          .post(
+              "/services/create",
+              """
+              {'Name':'mesh_agent','Labels':{'com.docker.stack.namespace':'mesh'},
+               'Mode':{'Global':{}},'TaskTemplate':{'ContainerSpec':{'Image':'db:1'}}}
+              """);
+      browser.go("stacks?stack=mesh");
+      browser.see("#stack-services", "3/3");
+      gamma.daemon().post("/swarm/leave", "{}");
+    }
+    await().until(() -> get("/nodes/gamma").at("/Status/State").asText().equals("down"));
+    browser.go("stacks?stack=mesh&tab=log");
+    browser.see("#extent", "Lines are missing", "gamma");
+    beta.print(beta.running("mesh_agent").getFirst(), "still here");
+    browser.see("#log", "mesh_agent.beta", "still here");
+    browser.photograph("stack-log-node-down");
+    browser.go("nodes?node=gamma");
+    browser.clickText("#remedy button", "Remove gamma");
+    browser.click("#apply.danger");
+    browser.miss("[data-node=gamma]");
   }
 
   @Test
@@ -270,6 +341,11 @@ final class DashboardDataTest {
     Files.move(folder.resolve("beta-volumes/mail_data"), folder.resolve("unmounted"));
     browser.see("aside .verdict", "mail.1 lacks its data");
     browser.miss("#tasks .healthy, [data-service=mail] .healthy");
+    browser.go("services/mail");
+    browser.clickText("#remedy button", "Start without the data");
+    browser.see("dialog", "mail.1 starts with an empty volume mail_data on beta");
+    browser.click("#apply.danger");
+    browser.see("aside .verdict", "healthy");
   }
 
   @Test

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /**
- * Photographs each view of a staged swarm, on a desktop and on a phone, into {@code
- * target/screenshots}. It takes four minutes, as the charts have to fill.
+ * Photographs each view of a staged swarm, on a desktop and on a phone and in both themes, into
+ * {@code target/screenshots}. It takes four minutes, as the charts have to fill.
  */
 @Tag("exhaustive")
 final class DashboardPicturesTest {
@@ -23,7 +23,12 @@ final class DashboardPicturesTest {
   private static final List<String> PICTURES =
       List.of(
           "services services/shop_checkout?span=900 #usage Memory",
-          "stacks services #services shop",
+          "groups services #services shop",
+          "stack stacks?stack=shop #domains shop.example.com",
+          "releases stacks?stack=billing #stack-deployments reminders",
+          "merged stacks?stack=shop&tab=log #log POST",
+          "site services/shop_web?span=900 #domains shop.example.com",
+          "messages revisions/billing_migrate #revisions Rollback",
           "tasks services/shop_checkout?tab=tasks #tasks Earlier",
           "configuration services/shop_web?tab=configuration #configuration LOG_LEVEL",
           "runs services/report?tab=runs #runs completed",
@@ -52,6 +57,15 @@ final class DashboardPicturesTest {
       };
       """;
 
+  private static final String MADE_UP_DOMAINS =
+      """
+      {"domains":[
+       {"domain":"shop.example.com","service":"shop_web","certificate":{"state":"valid",
+        "summary":"certificate from R11, valid until 2027-03-01"}},
+       {"domain":"www.example.com","service":"shop_web","certificate":{"state":"expiring",
+        "summary":"certificate from R11, expires on 2027-01-15"}}]}
+      """;
+
   @Test
   void eachViewFitsItsPicture(@TempDir Path folder) throws IOException, InterruptedException {
     try (ShopSwarm swarm = new ShopSwarm(folder, "manager-1", "worker-1", "worker-2")) {
@@ -60,6 +74,8 @@ final class DashboardPicturesTest {
         browser.open(swarm.link());
         browser.see("header", "Services");
         browser.run(MADE_UP_HOSTS);
+        browser.fake("/skep/v1/domains?stack=shop", MADE_UP_DOMAINS);
+        browser.fake("/skep/v1/domains?service=shop_web", MADE_UP_DOMAINS);
         photographViews(browser);
         photographDeployments(browser, swarm);
         photographSickNodes(browser, swarm);
@@ -89,6 +105,9 @@ final class DashboardPicturesTest {
           "POST /cart/%d/pay 200 %d ms"
               .formatted(random.nextInt(9000, 9999), random.nextInt(20, 90));
       swarm.print("shop_checkout." + (1 + second % 2), List.of(request));
+      if (second % 3 == 0) {
+        swarm.print("shop_web." + (1 + second % 2), List.of("GET /products?page=2 200"));
+      }
       if (second == 25) {
         swarm.update(
             "shop_checkout",
@@ -125,6 +144,10 @@ final class DashboardPicturesTest {
       browser.see(words[2], words[3]);
       photograph(browser, words[0]);
     }
+    browser.go("services/shop_web?tab=configuration");
+    browser.click("[aria-label='Edit LOG_LEVEL']");
+    photograph(browser, "variable");
+    browser.click("#cancel");
     browser.go("nodes?node=worker-1");
     browser.click("#drain");
     browser.see("dialog", "stop slot");
@@ -183,21 +206,21 @@ final class DashboardPicturesTest {
     browser.click(".roll-back");
     browser.click("#apply");
     browser.click("dialog a");
-    browser.run(
-        "localStorage.token = arguments[0]; localStorage.theme = 'dark'; location.reload()", own);
+    browser.run("localStorage.token = arguments[0]; location.reload()", own);
     browser.see("#approve", "Approve");
     photograph(browser, "approvals");
-    browser.go("services/shop_checkout?span=900");
-    browser.see("#usage", "Memory");
-    photograph(browser, "dark");
   }
 
   private static void photograph(Browser browser, String name)
       throws IOException, InterruptedException {
     for (boolean phone : List.of(true, false)) {
-      browser.resize(phone ? 390 : 1280, phone ? 800 : 900);
+      browser.resize(phone ? 390 : 1440, phone ? 800 : 900);
       Thread.sleep(Duration.ofMillis(700));
-      browser.photograph(phone ? name + "-phone" : name);
+      String file = phone ? name + "-phone" : name;
+      browser.run("document.documentElement.style.colorScheme = 'dark'");
+      browser.photograph(file + "-dark");
+      browser.run("document.documentElement.style.colorScheme = 'light'");
+      browser.photograph(file);
       assertThat(browser.overflows()).as(name).isFalse();
     }
   }

@@ -3,12 +3,15 @@ package io.skep.api.ui;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.diagnosis.verdict.DataFault;
 import io.skep.testbed.Browser;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -79,7 +82,15 @@ final class DashboardTest {
     browser.press("j");
     browser.see("#output pre", "ERROR no <i>database</i>");
     browser.see("#why", "zoo_loop");
-    browser.see("#remedy", "logs");
+    browser.see("#why h3", "Why");
+    browser.see("#remedy a[href='#logs/zoo_loop']", "Show the log");
+    browser.resize(390, 800);
+    browser.go("approvals");
+    browser.see("#troubled.failing", "▲");
+    assertThat(browser.find("#troubled").getRect().x).isBetween(0, 50);
+    browser.resize(1280, 800);
+    browser.go("services/zoo_loop");
+    browser.see("#why", "zoo_loop");
     browser.press("l");
     browser.see("#tasks", "Earlier tasks", "failed", "alpha");
     browser.press("2");
@@ -213,6 +224,10 @@ final class DashboardTest {
     browser.see("aside", "Add tags", "rolled back", "4f2a9c2", "ERROR no table <i>tags</i>");
     browser.see("#deployments", "<b>First</b>", "succeeded");
     browser.miss("#undo, #stop");
+    browser.click("#deployments .stack");
+    browser.see("#stack-deployments", "Add tags", "rolled back", "<b>First</b>");
+    browser.go("revisions/blog_migrate");
+    browser.see("#revisions", "Rollback of “Add tags”", "SCHEMA 1 -> 2", "<b>First</b>");
 
     String place = "deployments?deployment=" + swarm.deploy("blog", 3, "Again");
     browser.go(place);
@@ -252,7 +267,229 @@ final class DashboardTest {
     browser.click("#cancel");
     swarm.root().skep("access", "approve", id).orThrow();
     browser.click("#finish");
-    browser.see("aside", "Undoes", deployment, "bea", "Approved by", "succeeded");
+    browser.see("aside", "Undo of “<b>First</b>”", "bea", "Approved by", "succeeded");
+    browser.see("aside dl a[href$='" + deployment + "']", "<b>First</b>");
+  }
+
+  @Test
+  void aVariableIsAddedChangedAndRemoved() {
+    String env = ",'Env':['MODE=slow','TOKEN=hunter2','LAST=1']";
+    swarm.service("zoo_env", "postgres:17", env, "", ShopSwarm.replicas(0));
+    browser.go("services/zoo_env?tab=configuration");
+    browser.click("[aria-label='Edit MODE']");
+    browser.find("#variable-value").sendKeys(Keys.END, "=<b>er</b>");
+    browser.click("#preview");
+    browser.see("dialog", "slow=<b>er</b>", "in the file of zoo too");
+    browser.click("#apply");
+    browser.see("#variables", "slow=<b>er</b>");
+
+    // The mask of a credential is never saved as its value.
+    browser.click("[aria-label='Edit TOKEN']");
+    browser.click("#preview");
+    browser.expect("return document.querySelector('#variable-value:invalid').value", "");
+    browser.click("#cancel");
+
+    browser.click("#add-variable");
+    browser.find("#variable-name").sendKeys("NEW=");
+    browser.click("#preview");
+    browser.find("#variable-name:invalid").sendKeys(Keys.BACK_SPACE);
+    browser.click("#preview");
+    browser.click("#apply");
+    browser.see("#variables", "NEW");
+    browser.click("[aria-label='Edit LAST']");
+    browser.click("#remove");
+    browser.click("#apply");
+    browser.miss("[aria-label='Edit LAST']");
+    assertThat(swarm.root().get("/services/zoo_env").at("/Spec/TaskTemplate/ContainerSpec/Env"))
+        .extracting(JsonNode::asText)
+        .containsExactly("MODE=slow=<b>er</b>", "TOKEN=hunter2", "NEW=");
+    swarm.root().skep("api", "DELETE", "/services/zoo_env").orThrow();
+  }
+
+  @Test
+  void adviceIsFollowedWithButtons() {
+    String placement = "'Placement':{'Constraints':['node.hostname == none']},";
+    swarm.service("fix_me", "postgres:17", "", placement, ShopSwarm.replicas(1));
+    browser.go("services/fix_me");
+    browser.clickText("#remedy button", "Check each node");
+    browser.see("dialog", "Nodes for fix_me.1", "alpha", "node.hostname");
+    browser.click("#cancel");
+    browser.clickText("#remedy button", "Remove the constraint");
+    browser.click("#apply");
+    browser.see("aside .verdict", "healthy");
+    browser.see("#why h3", "Recent events");
+
+    swarm.root().post("/skep/v1/stacks/fix/stop", "{}");
+    await().until(() -> swarm.root().get("/skep/v1/deployments/fix").has("endedAt"));
+    browser.clickText("#remedy button", "Start");
+    browser.click("#apply");
+    browser.see("aside h2", "Start");
+    browser.go("services/fix_me?tab=tasks");
+    browser.see("#tasks", "running for");
+    await().until(() -> swarm.root().get("/skep/v1/deployments/fix").has("endedAt"));
+    swarm.root().skep("api", "DELETE", "/services/fix_me").orThrow();
+  }
+
+  @Test
+  void onlyACompleteCommandGetsAButton() {
+    browser.run(
+        """
+        Promise.all([import('./views/remedies.js'), import('./libraries.js')]).then(([view, lit]) =>
+          lit.render(view.remedies(arguments[0]),
+            document.body.appendChild(Object.assign(document.createElement('div'), {id: 'advice'}))));
+        """,
+        List.of(
+            "docker service update --limit-memory 512M shop_web  # doubles the limit",
+            "docker service scale shop_web=1  # or add a node",
+            "docker service update --force shop_web",
+            DataFault.stopCountdown("shop_db"),
+            "skep rollback shop_web --revision 1",
+            "docker service update --image IMAGE shop_web  # <i>if</i> the tag is wrong",
+            "docker service update --force no_such_service"));
+    browser.see("#advice", "<i>if</i> the tag is wrong");
+    assertThat(browser.count("#advice button")).isEqualTo(5);
+    Map.of(
+            "Raise the memory limit",
+            "512",
+            "Scale to 1",
+            "2 -> 1",
+            "Restart",
+            "stop slot 2",
+            "Keep waiting for the data",
+            "never")
+        .forEach(
+            (button, preview) -> {
+              browser.clickText("#advice button", button);
+              browser.see("dialog", preview);
+              browser.click("#cancel");
+            });
+    browser.run("document.getElementById('advice').remove()");
+  }
+
+  @Test
+  void aStackHasAPageToWhichItsNameLinks() {
+    browser.click("#services .stack[href$='=shop']");
+    browser.see("#stack-services", "shop_checkout", "shop_db", "shop_web", "2/2");
+    browser.see("#stack-volumes", "shop_data");
+    assertThat(browser.find("aside").getText()).doesNotContain("monitoring");
+    browser.click("#stack-services a[href$=shop_web]");
+    browser.click("aside .heading .stack");
+    browser.see("#stacks [aria-current=true]", "shop", "3 services");
+    browser.go("stacks?stack=<i>none</i>&tab=log");
+    browser.see("aside", "<i>none</i>", "has no services");
+  }
+
+  @Test
+  void theLogsOfAStackAreMergedFollowedSearchedAndPaged() {
+    swarm.service("talk_a", "postgres:17", "", "", ShopSwarm.replicas(1));
+    swarm.service("talk_b", "postgres:17", "", "", ShopSwarm.replicas(1));
+    swarm.print("talk_a", List.of("line 0 <script>"));
+    swarm.print("talk_b", IntStream.range(1, 1100).mapToObj(at -> "line " + at).toList());
+    swarm.print("talk_a", List.of("line 1100"));
+    browser.see("[data-service=talk_a]", "1/1");
+    browser.see("[data-service=talk_b]", "1/1");
+    browser.go("stacks?stack=talk&tab=log");
+    browser.see("#extent", "The newest 1,000 lines");
+    browser.see("#log > :last-child", "talk_a.1", "line 1100");
+    swarm.print("talk_b", IntStream.range(1101, 1400).mapToObj(at -> "line " + at).toList());
+    swarm.print("talk_a", List.of("line 1400"));
+    browser.see("#extent", "The newest 1,300 lines");
+    browser.click("#older");
+    browser.see("#extent", "1,401 lines, from the beginning");
+    browser.expect(
+        "return [...document.querySelectorAll('#log .text')].every((each, at) => each.textContent.split(' ')[1] == at)",
+        "true");
+    browser.press("/<SCRIPT");
+    browser.see("#extent", "1 matching line");
+    browser.see("#log", "line 0 <script>");
+
+    String kept =
+        """
+        const pane = document.getElementById('log');
+        for (let at = 0; at < 20_100; at++) pane.log.sink.newer(pane.lines.at(-1));
+        const amounts = [pane.lines.length, pane.children.length];
+        pane.replaceChildren();
+        return amounts;
+        """;
+    assertThat(browser.run(kept)).isEqualTo("[20000, 20000]");
+
+    swarm.update("talk_a", spec -> spec.replaceFirst("\"Labels\":\\{", "$0'team':'a',"));
+    swarm.root().skep("access", "role", "talk", "read:service", "logs:service:team=a").orThrow();
+    browser.go("stacks?stack=talk&tab=log");
+    signIn("tom", swarm.tokenOf("tom", "talk"));
+    browser.see("aside", "Without 1 service whose log", "3 lines, from the beginning");
+    assertNothingWasRefused();
+    swarm.root().skep("api", "DELETE", "/services/talk_a").orThrow();
+    swarm.root().skep("api", "DELETE", "/services/talk_b").orThrow();
+  }
+
+  @Test
+  void aDomainComesFromTheLabelsOfItsService() {
+    swarm
+        .root()
+        .post(
+            "/services/create",
+            """
+            {'Name':'site_web','Mode':{'Replicated':{'Replicas':0}},
+             'Labels':{'com.docker.stack.namespace':'site','traefik.enable':'true',
+              'traefik.http.routers.site.rule':'Host(`site.localhost`)'},
+             'TaskTemplate':{'ContainerSpec':{'Image':'postgres:17'}}}
+            """);
+    browser.go("stacks?stack=site");
+    browser.see("#domains div.failing", "not served");
+    browser.click("#domains a[href$=site_web]");
+    browser.see("aside h2", "site_web");
+    browser.see("#domains a[href='https://site.localhost/']", "site.localhost");
+    swarm.root().skep("api", "DELETE", "/services/site_web").orThrow();
+  }
+
+  @Test
+  void domainsLinkToTheirSitesAndAreNotLoadedAgainAtEachVisit() {
+    reload();
+    browser.run("performance.now = () => 1e9");
+    browser.fake(
+        "/skep/v1/domains",
+        """
+        {"domains":[
+         {"domain":"shop.example.com","service":"shop_web","certificate":{"state":"valid","summary":"valid until 2027-03-01"}},
+         {"domain":"old.example.com","service":"shop_web","certificate":{"state":"expired","summary":"has expired"}},
+         {"domain":"<i>odd</i>/name","service":"shop_web","certificate":{"state":"missing","summary":"none"}}]}
+        """);
+    for (String place : List.of("services/shop_web", "stacks?stack=shop", "services/shop_web")) {
+      browser.go(place);
+      browser.see("aside h2", "shop");
+      browser.see("#domains", "valid until 2027-03-01", "<i>odd</i>/name");
+      browser.see("#domains a[href='https://shop.example.com/']", "shop.example.com");
+      browser.see("#domains div.failing", "has expired");
+      assertThat(browser.count("#domains .site")).isEqualTo(2);
+    }
+    browser.expect("return window.faked.filter(path => path.includes('service=')).length", "1");
+    reload();
+  }
+
+  @Test
+  void aNodeWithALastingHighLoadIsNotHealthyAndItsDisksAreToldApart() {
+    String id = swarm.root().get("/nodes/alpha").get("ID").asText();
+    String host =
+        """
+        [{"id":"%s","load":[58,%d,1],"memory":{"used":1,"total":4},"disks":[
+         {"path":"/var/lib/docker","used":1,"available":3},{"path":"/srv","used":1,"available":1}]}]
+        """;
+    browser.fake("/skep/v1/hosts", host.formatted(id, 40));
+    browser.go("nodes?node=alpha");
+    browser.see("aside .verdict", "degraded", "load 58.0 is too high for 4 cores");
+    browser.see("[data-node=alpha]", "degraded", "Disk /var/lib/docker", "Disk /srv");
+    browser.fake("/skep/v1/hosts", host.formatted(id, 3));
+    browser.run("import('./core/resource.js').then(module => module.refresh())");
+    browser.see("aside .verdict", "healthy", "ready, with");
+    reload();
+  }
+
+  /** Also ends what {@link Browser#fake} has begun. */
+  private static void reload() {
+    browser.run("window.outdated = true; location.reload()");
+    browser.expect("return window.outdated", "null");
+    browser.see(".who", "adam");
   }
 
   @Test
@@ -335,7 +572,7 @@ final class DashboardTest {
     browser.see("[data-node=alpha] .badge", "pause");
     browser.click("#active");
     browser.click("#apply");
-    browser.see("[data-node=alpha] .badge", "ready");
+    browser.see("aside .heading", "active");
   }
 
   @Test
@@ -425,6 +662,11 @@ final class DashboardTest {
     browser.see("#resources", "No networks");
     browser.press("d");
     browser.see("#deployments", "No deployments");
+    browser.press("sj");
+    browser.see("#stack-services", "monitoring_grafana");
+    browser.miss("[data-stack=shop]");
+    browser.press("l");
+    browser.see("aside", "do not allow you to read this log");
     assertNothingWasRefused();
   }
 
@@ -445,6 +687,8 @@ final class DashboardTest {
             "services/shop_web?tab=tasks #tasks shop_web.2",
             "services/shop_web?tab=configuration #configuration LOG_LEVEL",
             "services/report?tab=runs #runs completed",
+            "stacks?stack=shop #stack-volumes shop_data",
+            "stacks?stack=shop&tab=log .tabs Log",
             "timeline #events :",
             "nodes #nodes monitoring_prometheus",
             "nodes?node=alpha aside Engine",
