@@ -75,7 +75,7 @@ final class OverviewRows {
         .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));
     return update == null
         ? row
-        : row.put("update", update.state()).put("message", update.message());
+        : row.put("update", update.state()).put("message", update.words());
   }
 
   static ObjectNode canaries(CanaryProgress progress) {
