@@ -1,6 +1,5 @@
 package io.skep.api;
 
-import io.skep.api.domain.DomainRoutes;
 import io.skep.api.access.AccessRoutes;
 import io.skep.api.audit.DiffRoutes;
 import io.skep.api.audit.HistoryRoutes;
@@ -8,6 +7,7 @@ import io.skep.api.audit.RetentionRoutes;
 import io.skep.api.data.DataRoutes;
 import io.skep.api.deploy.DeployRoutes;
 import io.skep.api.deploy.DeploymentRoutes;
+import io.skep.api.domain.DomainRoutes;
 import io.skep.api.explain.ExplainRoutes;
 import io.skep.api.explain.NetworkCheckRoutes;
 import io.skep.api.gate.Gate;

@@ -1,7 +1,5 @@
 package io.skep.cli;
 
-import io.skep.cli.hosts.RebootCommand;
-import io.skep.cli.hosts.SetupCommand;
 import io.skep.cli.access.AccessCommand;
 import io.skep.cli.access.ContextCommand;
 import io.skep.cli.audit.AtCommand;
@@ -22,6 +20,8 @@ import io.skep.cli.deploy.DeploymentCommands;
 import io.skep.cli.deploy.OperationCommand;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
+import io.skep.cli.hosts.RebootCommand;
+import io.skep.cli.hosts.SetupCommand;
 import io.skep.cli.logs.LogsCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.migration.MigrateCommands;
@@ -139,7 +139,10 @@ final class CommandList {
               new Entry("move", MoveCommand.class, "Change this node's IP address")),
           group(
               "Set up",
-              new Entry("setup", SetupCommand.class, "Make a swarm of hosts over SSH, or add hosts to one"),
+              new Entry(
+                  "setup",
+                  SetupCommand.class,
+                  "Make a swarm of hosts over SSH, or add hosts to one"),
               new Entry("quickstart", null, "Start a swarm of one node with a sample service"),
               new Entry("context", ContextCommand.class, "Point the Docker CLI at Skep"),
               new Entry("docker-socket", null, "Serve Skep's API at /run/docker.sock"),

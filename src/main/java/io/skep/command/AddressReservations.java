@@ -160,8 +160,8 @@ public final class AddressReservations {
   }
 
   /**
-   * Adds the swarm's default encryption and the subnets to a new overlay network. Its admission rule
-   * has reserved those.
+   * Adds the swarm's default encryption and the subnets to a new overlay network. Its admission
+   * rule has reserved those.
    */
   static NetworkCommand network(SwarmView view, NetworkCommand command) {
     return command instanceof CreateNetwork create

@@ -1,20 +1,20 @@
 package io.skep.compose;
 
-import java.util.Comparator;
 import io.skep.model.Feature;
-import java.util.HashMap;
+import io.skep.model.Spelling;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.TraefikRouters;
 import java.net.IDN;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import io.skep.model.spec.NetworkAttachment;
-import java.util.regex.Pattern;
-import io.skep.model.display.PlainText;
 import java.util.Set;
-import io.skep.model.Spelling;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import io.skep.model.spec.TraefikRouters;
 
 /** Converts the key {@code x-skep-https} of services into Traefik's labels and network. */
 final class Https {

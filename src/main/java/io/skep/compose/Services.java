@@ -80,7 +80,8 @@ final class Services {
     List<PortConfig> published =
         networks.publishes(service) ? ports.read(service, labels) : List.of();
     Options options = new Options();
-    List<NetworkAttachment> attachments = https.read(service, labels, networks.attachments(service, options));
+    List<NetworkAttachment> attachments =
+        https.read(service, labels, networks.attachments(service, options));
     ResourceRequirements resources = Scheduling.resources(project, service, options);
     TaskSpec task =
         new TaskSpec(

@@ -1,12 +1,12 @@
 package io.skep.hosts;
 
+import io.skep.model.display.Sizes;
 import java.util.ArrayList;
-import java.util.function.BiConsumer;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.Set;
-import io.skep.model.display.Sizes;
 import java.util.stream.Stream;
 
 /** Finds what keeps a host from becoming a node. */
@@ -45,7 +45,8 @@ final class HostChecks {
         "kernel: %s (expected: 5.14 or later)".formatted(host.get("kernel")));
     require.accept(
         host.number("memory-kb") >= MIN_MEMORY_KB,
-        "memory: %s (expected: at least 1 GB)".formatted(Sizes.text(host.number("memory-kb") << 10)));
+        "memory: %s (expected: at least 1 GB)"
+            .formatted(Sizes.text(host.number("memory-kb") << 10)));
     require.accept(
         host.has("skep") || host.number("free-kb") >= MIN_FREE_KB,
         "free space in /var/lib: %s (expected: at least 2 GiB)"
@@ -68,6 +69,7 @@ final class HostChecks {
     Matcher parts = Pattern.compile("(\\d{1,6})\\.(\\d{1,6}).*").matcher(version);
     return parts.matches()
         && (Integer.parseInt(parts.group(1)) > major
-            || (Integer.parseInt(parts.group(1)) == major && Integer.parseInt(parts.group(2)) >= minor));
+            || (Integer.parseInt(parts.group(1)) == major
+                && Integer.parseInt(parts.group(2)) >= minor));
   }
 }

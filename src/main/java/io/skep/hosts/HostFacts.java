@@ -1,12 +1,12 @@
 package io.skep.hosts;
 
-import java.util.stream.Collectors;
-import java.util.HashMap;
+import io.skep.model.display.PlainText;
 import io.skep.model.spec.Ipv4Block;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import io.skep.model.display.PlainText;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -100,7 +100,8 @@ public record HostFacts(String login, Map<String, List<String>> values) {
         || !LOCAL_DEVICE.matcher(parts[0]).matches()) {
       return false;
     }
-    long network = Integer.toUnsignedLong(Integer.reverseBytes(Integer.parseUnsignedInt(parts[1], 16)));
+    long network =
+        Integer.toUnsignedLong(Integer.reverseBytes(Integer.parseUnsignedInt(parts[1], 16)));
     int length = Integer.bitCount(Integer.parseUnsignedInt(parts[2], 16));
     return length > 0 && address.isIn(Ipv4Block.text(network) + "/" + length);
   }

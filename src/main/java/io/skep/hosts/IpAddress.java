@@ -1,8 +1,8 @@
 package io.skep.hosts;
 
+import io.skep.model.spec.IpBlock;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import io.skep.model.spec.IpBlock;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,9 @@ public record IpAddress(String text) {
   public static Optional<IpAddress> parse(String text) {
     try {
       InetAddress address = InetAddress.ofLiteral(text);
-      return address.isLoopbackAddress() || address.isLinkLocalAddress() || address.isAnyLocalAddress()
+      return address.isLoopbackAddress()
+              || address.isLinkLocalAddress()
+              || address.isAnyLocalAddress()
           ? Optional.empty()
           : Optional.of(new IpAddress(IpBlock.text(address.getAddress())));
     } catch (IllegalArgumentException notAnAddress) {

@@ -1,15 +1,16 @@
 package io.skep.hosts;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import io.skep.model.spec.StoppedLabel;
+import java.util.List;
 
 /**
  * How many tasks of a service run, as a manager lists it.
  *
  * @param restarts whether its tasks start again however they have ended
  */
-public record ServiceCount(String name, long running, long desired, boolean restarts, boolean isUpdating) {
+public record ServiceCount(
+    String name, long running, long desired, boolean restarts, boolean isUpdating) {
   /** Reads the answer to {@code GET /services?status=true}, without jobs and stopped services. */
   public static List<ServiceCount> of(JsonNode services) {
     return services
@@ -22,7 +23,9 @@ public record ServiceCount(String name, long running, long desired, boolean rest
                     it.at("/Spec/Name").asText(),
                     it.at("/ServiceStatus/RunningTasks").asLong(),
                     it.at("/ServiceStatus/DesiredTasks").asLong(),
-                    it.at("/Spec/TaskTemplate/RestartPolicy/Condition").asText("any").matches("|any"),
+                    it.at("/Spec/TaskTemplate/RestartPolicy/Condition")
+                        .asText("any")
+                        .matches("|any"),
                     it.at("/UpdateStatus/State").asText().matches("updating|rollback_started")))
         .toList();
   }
@@ -32,8 +35,8 @@ public record ServiceCount(String name, long running, long desired, boolean rest
   }
 
   /**
-   * Whether it has the tasks that it had before a node was away, or all that it wants now. A service
-   * that lacked tasks before need not gain any.
+   * Whether it has the tasks that it had before a node was away, or all that it wants now. A
+   * service that lacked tasks before need not gain any.
    */
   public boolean isBack(ServiceCount before) {
     return running >= Math.min(desired, before.running);

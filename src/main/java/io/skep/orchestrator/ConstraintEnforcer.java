@@ -1,8 +1,6 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.data.DataEvent;
-import io.skep.state.LocalData;
-import io.skep.state.VolumeBackups;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
@@ -13,9 +11,11 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.VolumeBackups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

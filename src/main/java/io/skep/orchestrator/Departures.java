@@ -94,7 +94,8 @@ final class Departures {
     if (task.task().isRunnable()) {
       DrainWait why =
           plan.waitOf(task.id()).orElse(OneOff.is(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
-      stays = !plan.hasTold(task) && (why.lastsToDeadline() || (next != null && next.isUnplaceable()));
+      stays =
+          !plan.hasTold(task) && (why.lastsToDeadline() || (next != null && next.isUnplaceable()));
       standing =
           plan.hasTold(task)
               ? new Standing(Phase.STOPPING, "")

@@ -1,11 +1,11 @@
 package io.skep.orchestrator;
 
-import io.skep.model.spec.DataHosts;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
+import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
@@ -75,7 +75,9 @@ final class DrainPace {
             .isEmpty();
   }
 
-  /** Whether the task cannot leave a node that is under maintenance, and so runs to the deadline. */
+  /**
+   * Whether the task cannot leave a node that is under maintenance, and so runs to the deadline.
+   */
   boolean staysForMaintenance(SlotTask task) {
     NodeId node = task.task().nodeId();
     return node != null

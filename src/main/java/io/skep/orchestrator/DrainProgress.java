@@ -41,7 +41,13 @@ public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
    * @param stays whether it runs, and cannot be replaced on another node before the deadline
    */
   public record Departure(
-      TaskId id, Task task, Phase phase, String reason, @Nullable NodeId to, boolean overdue, boolean stays) {}
+      TaskId id,
+      Task task,
+      Phase phase,
+      String reason,
+      @Nullable NodeId to,
+      boolean overdue,
+      boolean stays) {}
 
   /** Returns the progress; empty if the node is not drained. */
   public static Optional<DrainProgress> of(SwarmView view, NodeId node, Instant now) {

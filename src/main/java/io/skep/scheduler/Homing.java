@@ -1,8 +1,5 @@
 package io.skep.scheduler;
 
-import io.skep.model.spec.BackupLabels;
-import io.skep.model.data.SlotUse;
-import io.skep.state.VolumeBackups;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -11,6 +8,8 @@ import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
+import io.skep.model.data.SlotUse;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
@@ -22,6 +21,7 @@ import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
 import io.skep.state.RecordUsers;
 import io.skep.state.SwarmView;
+import io.skep.state.VolumeBackups;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -116,7 +116,9 @@ record Homing(
                                             task,
                                             service.value(),
                                             home,
-                                            view.dataPolicy(service.value().spec(), new LocalData(view).node(home))))));
+                                            view.dataPolicy(
+                                                service.value().spec(),
+                                                new LocalData(view).node(home))))));
   }
 
   /**

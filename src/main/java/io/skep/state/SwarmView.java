@@ -1,8 +1,5 @@
 package io.skep.state;
 
-import io.skep.model.Immutable;
-import io.skep.model.spec.NetworkSpec;
-import io.skep.model.spec.node.Maintenance;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.node.Node;
@@ -13,6 +10,7 @@ import io.skep.model.Default;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Feature;
+import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
@@ -21,7 +19,9 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.Maintenance;
 import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.Map;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.skep.state;
 
-import io.skep.model.spec.BackupLabels;
-import java.util.Comparator;
-import io.skep.model.data.CopyState;
-import io.skep.model.data.LastBackup;
-import java.util.List;
-import java.util.Optional;
-import io.skep.model.data.SlotUse;
-import java.util.stream.Stream;
-import io.skep.model.data.VolumeRecord;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.LastBackup;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.spec.BackupLabels;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Connects backup jobs with the local volumes that they back up. */
 public record VolumeBackups(LocalData data) {
@@ -49,7 +49,10 @@ public record VolumeBackups(LocalData data) {
   private Stream<SlotUse> owners(VolumeRecord record) {
     return data.needing(record).stream()
         .filter(
-            user -> data.service(user.service()).filter(it -> !it.spec().runsToCompletion()).isPresent());
+            user ->
+                data.service(user.service())
+                    .filter(it -> !it.spec().runsToCompletion())
+                    .isPresent());
   }
 
   /** Whether a service needs files in a volume, and no job that still exists has backed it up. */

@@ -1,9 +1,5 @@
 package io.skep.state;
 
-import io.skep.model.spec.BackupLabels;
-import io.skep.model.data.LastBackup;
-import java.util.Objects;
-import io.skep.model.spec.TaskState;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.move.MoveSpec;
@@ -22,16 +18,20 @@ import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.FoundVolume;
+import io.skep.model.data.LastBackup;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.SlotUse.Loss;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -149,7 +149,9 @@ final class VolumeRecordFold {
     if (node == null
         || !"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
         || !task.isRunnable()
-        || view.service(task.serviceId()).filter(it -> it.value().spec().runsToCompletion()).isEmpty()) {
+        || view.service(task.serviceId())
+            .filter(it -> it.value().spec().runsToCompletion())
+            .isEmpty()) {
       return;
     }
     LastBackup backup =

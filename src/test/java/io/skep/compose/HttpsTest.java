@@ -1,16 +1,17 @@
 package io.skep.compose;
 
-import java.io.IOException;
-import java.util.List;
-import io.skep.model.spec.NetworkAttachment;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.skep.model.spec.ServiceSpec;
-import org.junit.jupiter.api.Test;
-import io.skep.model.spec.TraefikRouters;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TraefikRouters;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key {@code x-skep-https}. */
 final class HttpsTest {

@@ -1,39 +1,40 @@
 package io.skep.simulation;
 
-import java.util.ArrayList;
-import io.skep.model.spec.BackupLabels;
-import io.skep.orchestrator.data.BackupRestore;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.skep.diagnosis.verdict.DataFault;
-import io.skep.model.Decision;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.skep.state.LocalData;
-import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
 import io.skep.entity.node.NodeCommand;
-import io.skep.model.spec.node.NodeRole;
-import io.skep.model.spec.node.NodeSpec;
-import io.skep.orchestrator.oneoff.OneOffs;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.skep.model.Release;
-import io.skep.orchestrator.oneoff.RunRequest;
-import io.skep.testdata.Seeds;
 import io.skep.entity.service.ServiceCommand;
-import io.skep.model.ServiceId;
-import io.skep.model.spec.ServiceSpec;
-import java.util.Set;
+import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.Decision;
+import io.skep.model.Release;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
-import org.junit.jupiter.api.Test;
-import io.skep.state.VolumeBackups;
 import io.skep.model.data.VolumeRecord;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.skep.entity.task.Task;
+import io.skep.model.spec.BackupLabels;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.orchestrator.data.BackupRestore;
+import io.skep.orchestrator.oneoff.OneOffs;
+import io.skep.orchestrator.oneoff.RunRequest;
+import io.skep.state.LocalData;
+import io.skep.state.VolumeBackups;
+import io.skep.testdata.Seeds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A backup job follows the data, and a restored service never runs on an empty volume. */
 final class BackupLawsTest {
@@ -70,12 +71,14 @@ final class BackupLawsTest {
     NodeSpec spec = Specs.node("active", Map.of());
     return disks.add(
         swarm.join(
-            number == 0 ? spec.withRole(NodeRole.MANAGER) : spec, Specs.description("n" + number, 8)));
+            number == 0 ? spec.withRole(NodeRole.MANAGER) : spec,
+            Specs.description("n" + number, 8)));
   }
 
   private ServiceId deploy(ServiceSpec plain) {
     ServiceSpec spec = plain.withLabel(DataLaws.OTHERS, "");
-    ServiceId id = swarm.view().serviceNamed(spec.name()).orElseGet(() -> new ServiceId(swarm.newId()));
+    ServiceId id =
+        swarm.view().serviceNamed(spec.name()).orElseGet(() -> new ServiceId(swarm.newId()));
     swarm
         .users()
         .service(
@@ -83,7 +86,8 @@ final class BackupLawsTest {
             swarm
                 .view()
                 .service(id)
-                .<ServiceCommand>map(it -> new ServiceCommand.UpdateService(spec, it.value().revision()))
+                .<ServiceCommand>map(
+                    it -> new ServiceCommand.UpdateService(spec, it.value().revision()))
                 .orElse(new ServiceCommand.CreateService(spec)),
             swarm.user());
     return id;
@@ -131,12 +135,26 @@ final class BackupLawsTest {
 
   /** Does what the command does before it waits, unless a restore is under way. */
   private void startRestore() {
-    if (restore().plan(1L, null) instanceof BackupRestore.Plan plan && restore().runOf(plan).isEmpty()) {
+    if (restore().plan(1L, null) instanceof BackupRestore.Plan plan
+        && restore().runOf(plan).isEmpty()) {
       TaskId id = new TaskId(swarm.newId());
       RunRequest run =
           new RunRequest(
-              List.of("restore"), null, null, null, null, null, null, false, false, true, false, false, plan.slot());
-      if (OneOffs.create(swarm.view(), swarm.view().serviceNamed("backup").orElseThrow(), id, run, plan.node())
+              List.of("restore"),
+              null,
+              null,
+              null,
+              null,
+              null,
+              null,
+              false,
+              false,
+              true,
+              false,
+              false,
+              plan.slot());
+      if (OneOffs.create(
+              swarm.view(), swarm.view().serviceNamed("backup").orElseThrow(), id, run, plan.node())
           instanceof Decision.Accepted<TaskEvent.TaskCreated>(var events)) {
         swarm.log().task(id, new TaskCommand.CreateTask(events.getFirst()), swarm.user());
         pass(2);
@@ -153,7 +171,10 @@ final class BackupLawsTest {
 
   private VolumeRecord current() {
     LocalData data = new LocalData(swarm.view());
-    return data.of("db").stream().filter(it -> !data.needing(it).isEmpty()).findFirst().orElseThrow();
+    return data.of("db").stream()
+        .filter(it -> !data.needing(it).isEmpty())
+        .findFirst()
+        .orElseThrow();
   }
 
   private HostDisk home() {
@@ -211,7 +232,8 @@ final class BackupLawsTest {
         .hasSize(3)
         .allSatisfy(
             record ->
-                assertThat(record.lastBackup().slot() + 1).isEqualTo(record.users().getFirst().slot()));
+                assertThat(record.lastBackup().slot() + 1)
+                    .isEqualTo(record.users().getFirst().slot()));
   }
 
   @Test

@@ -59,7 +59,19 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
       new UpdateConfig(1, 0, "pause", 0, 0, "start-first");
   private static final RunRequest RUN =
       new RunRequest(
-          List.of("sh"), null, null, null, null, null, null, false, false, true, false, false, null);
+          List.of("sh"),
+          null,
+          null,
+          null,
+          null,
+          null,
+          null,
+          false,
+          false,
+          true,
+          false,
+          false,
+          null);
 
   private final VolumeId data = createVolume("data", null, "single", "none");
   private final ServiceSpec database =

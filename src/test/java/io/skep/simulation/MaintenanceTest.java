@@ -1,18 +1,19 @@
 package io.skep.simulation;
 
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
 import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.node.Maintenance;
 import io.skep.orchestrator.DrainProgress;
+import io.skep.state.SwarmView;
+import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.List;
-import io.skep.model.spec.node.Maintenance;
 import java.util.Map;
-import io.skep.model.NodeId;
-import io.skep.testdata.Seeds;
-import io.skep.state.SwarmView;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.skep.entity.task.Task;
 
 /** On a node under maintenance, what cannot leave keeps running, and waits for the node. */
 final class MaintenanceTest {

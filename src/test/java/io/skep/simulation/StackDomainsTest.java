@@ -1,23 +1,25 @@
 package io.skep.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.model.DeploymentId;
+import io.skep.model.spec.TraefikRouters;
+import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
-import io.skep.model.DeploymentId;
-import io.skep.entity.deployment.DeploymentSpec;
-import io.skep.orchestrator.deploy.draft.Draft;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.random.RandomGenerator;
-import io.skep.testdata.Seeds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.skep.model.spec.TraefikRouters;
 
 /** A domain belongs to one stack, whichever way a spec takes. */
 final class StackDomainsTest {
   private static final String PROXY = "proxy: {name: proxy}";
-  private static final String SITE = "%s: {image: 'web:1', networks: {proxy: }, x-skep-https: '%s'}\n";
+  private static final String SITE =
+      "%s: {image: 'web:1', networks: {proxy: }, x-skep-https: '%s'}\n";
 
   private final StackBench bench = new StackBench(Seeds.generator(1));
 

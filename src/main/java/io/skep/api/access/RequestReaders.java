@@ -49,7 +49,8 @@ final class RequestReaders {
           entry("cancel-move", it -> plain(it).with(RequestActions.Effect.HARMLESS)),
           entry("start-empty", it -> repair(it, "start with empty volumes")),
           entry("return-data", it -> repair(it, "return to an older copy of its data")),
-          entry("restore-data", it -> repair(it, "turn to volumes that were restored from a backup")),
+          entry(
+              "restore-data", it -> repair(it, "turn to volumes that were restored from a backup")),
           entry("accept-loss", it -> repair(it, "go on without the data that it has lost")),
           entry(
               "prune-data",

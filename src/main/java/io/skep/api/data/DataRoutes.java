@@ -1,8 +1,5 @@
 package io.skep.api.data;
 
-import io.skep.orchestrator.data.BackupRestore;
-import io.skep.api.http.BoundedNumber;
-import io.skep.model.TaskId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
@@ -11,6 +8,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.BoundedNumber;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
@@ -24,11 +22,13 @@ import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
+import io.skep.model.TaskId;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.display.PlainText;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.DataPolicy;
+import io.skep.orchestrator.data.BackupRestore;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
@@ -128,7 +128,8 @@ public record DataRoutes(Gate gate) {
       case BackupRestore.Refused(String why) -> throw new ApiException(409, why);
       case BackupRestore.Plan plan ->
           CompletableFuture.completedStage(
-              ApiResponse.json(200, new DataJson(data, Map.of()).restore(plan, restore.runOf(plan))));
+              ApiResponse.json(
+                  200, new DataJson(data, Map.of()).restore(plan, restore.runOf(plan))));
     };
   }
 

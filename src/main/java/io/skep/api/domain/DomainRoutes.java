@@ -1,33 +1,33 @@
 package io.skep.api.domain;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import io.skep.api.gate.Gate;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
 import io.skep.diagnosis.https.HttpsEntrance;
+import io.skep.diagnosis.https.ServedCertificate;
+import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TraefikRouters;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
-import io.skep.api.http.Router;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import io.skep.diagnosis.https.ServedCertificate;
-import io.skep.model.spec.ServiceSpec;
 import java.util.stream.Stream;
-import io.skep.state.SwarmView;
-import io.skep.model.spec.TraefikRouters;
-import io.skep.state.Versioned;
-import io.skep.access.Kind;
-import io.skep.api.http.Json;
-import io.skep.entity.service.Service;
 
 /** {@code GET /skep/v1/domains}: the domains of services, each with the certificate it gets. */
 public final class DomainRoutes {

@@ -1,7 +1,5 @@
 package io.skep.api.swarm;
 
-import io.skep.model.ClusterId;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,6 +13,7 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Json;
 import io.skep.api.system.SwarmInfo;
 import io.skep.entity.cluster.Cluster;
+import io.skep.model.ClusterId;
 import io.skep.model.Failures;
 import io.skep.model.NodeId;
 import io.skep.state.SwarmView;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

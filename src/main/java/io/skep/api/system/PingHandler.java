@@ -1,15 +1,15 @@
 package io.skep.api.system;
 
-import io.skep.model.ClusterId;
-import java.util.Optional;
-import io.skep.model.SwarmHeader;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.proxy.EngineFacts;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.model.ClusterId;
 import io.skep.model.Default;
+import io.skep.model.SwarmHeader;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**

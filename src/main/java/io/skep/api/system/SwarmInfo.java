@@ -1,12 +1,12 @@
 package io.skep.api.system;
 
-import io.skep.model.ClusterId;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiVersion;
+import io.skep.model.ClusterId;
 import io.skep.model.Default;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The swarm's state for the system endpoints; no method blocks. */

@@ -73,9 +73,7 @@ final class OverviewRows {
     spec.replicas().ifPresent(replicas -> row.put("replicas", replicas));
     CronPlanner.nextRun(service, service.updatedAt())
         .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));
-    return update == null
-        ? row
-        : row.put("update", update.state()).put("message", update.words());
+    return update == null ? row : row.put("update", update.state()).put("message", update.words());
   }
 
   static ObjectNode canaries(CanaryProgress progress) {

@@ -1,7 +1,7 @@
 package io.skep.audit.history;
 
-import io.skep.model.spec.BackupLabels;
 import io.skep.entity.data.DataEvent;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.DataPolicy;
 import java.util.stream.Collectors;
 
@@ -25,7 +25,10 @@ final class DataSummary {
           when it.volumes().stream()
               .allMatch(each -> BackupLabels.isRestored(each.copy(), each.volume())) ->
           new EventSummary(
-              by, "service " + services, "", "is restored from a backup on " + it.host().hostname());
+              by,
+              "service " + services,
+              "",
+              "is restored from a backup on " + it.host().hostname());
       case DataEvent.SlotsReturned it ->
           new EventSummary(
               by,

@@ -1,14 +1,14 @@
 package io.skep.cli.audit;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.PastMoment;
+import io.skep.model.UrlText;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.regex.Matcher;
-import io.skep.cli.client.PastMoment;
 import java.util.regex.Pattern;
-import java.io.PrintWriter;
-import io.skep.model.UrlText;
 
 /** The lines of {@code skep why} about the domains of a service or a stack. */
 final class DomainLines {

@@ -1,7 +1,5 @@
 package io.skep.cli.client;
 
-import java.util.List;
-import io.skep.model.Feature;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -13,6 +11,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.tunnel.SshTunnel;
 import io.skep.model.Default;
+import io.skep.model.Feature;
 import io.skep.model.Release;
 import io.skep.model.json.PlainJson;
 import java.io.ByteArrayInputStream;
@@ -27,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -328,7 +328,8 @@ public final class ApiClient implements AutoCloseable {
       List<String> known = SwarmContext.names(DockerConfig.of(System.getenv()));
       return known.isEmpty()
           ? "Is it running?"
-          : "Is it running? For a swarm on other hosts, add --context " + String.join(" or ", known);
+          : "Is it running? For a swarm on other hosts, add --context "
+              + String.join(" or ", known);
     }
   }
 

@@ -1,11 +1,11 @@
 package io.skep.cli.client;
 
-import io.skep.model.display.PlainText;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
 import io.skep.cli.tunnel.SshAddress;
 import io.skep.cli.tunnel.SshTunnel;
 import io.skep.files.TextFile;
+import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -46,14 +46,16 @@ public final class Endpoint {
             : given.matches("[\\w.-]+:\\d+") ? "tcp://" + given : given;
     this.context = context;
     this.environment = environment;
-    this.tunnel = address.startsWith("ssh://") ? tunnel(address, others, skepSocket, environment) : null;
+    this.tunnel =
+        address.startsWith("ssh://") ? tunnel(address, others, skepSocket, environment) : null;
     this.uri = parse(tunnel == null ? address : "unix://" + tunnel.socket());
     this.tls = uri.getScheme().equals("tcp") ? tls : null;
   }
 
   /** Returns Skep at an address. The path of a unix socket may be given without {@code unix://}. */
   public static Endpoint at(String address, Map<String, String> environment) {
-    return new Endpoint(address, "", tlsOf(environment), SshTunnel.Others.NONE, DEFAULT_SOCKET, environment);
+    return new Endpoint(
+        address, "", tlsOf(environment), SshTunnel.Others.NONE, DEFAULT_SOCKET, environment);
   }
 
   /** The same for a Docker Engine. */

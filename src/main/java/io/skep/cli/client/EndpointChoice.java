@@ -1,11 +1,11 @@
 package io.skep.cli.client;
 
-import java.util.ArrayList;
-import java.util.List;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.model.Default;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

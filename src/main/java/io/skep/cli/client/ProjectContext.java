@@ -1,11 +1,11 @@
 package io.skep.cli.client;
 
-import java.io.IOException;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import io.skep.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The Docker context that the Compose files of a project name, for commands that read no files. */
 public final class ProjectContext {

@@ -1,9 +1,9 @@
 package io.skep.cli.client;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Finds the Compose files of a project as Compose does when nothing names them. */

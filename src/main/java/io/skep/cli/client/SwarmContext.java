@@ -1,19 +1,20 @@
 package io.skep.cli.client;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.skep.files.AtomicFile;
-import java.util.Comparator;
-import io.skep.files.Directories;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.skep.cli.tunnel.SshAddress;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.tunnel.SshAddress;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A Docker context that {@code skep setup} has made. Docker's clients use its first host, and keep
@@ -80,7 +81,8 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
             .toList();
     return hosts.isEmpty() || !first.equals(Optional.of(hosts.getFirst().address()))
         ? Optional.empty()
-        : Optional.of(new SwarmContext(meta.path("Name").asText(), own.path("swarm").asText(), hosts));
+        : Optional.of(
+            new SwarmContext(meta.path("Name").asText(), own.path("swarm").asText(), hosts));
   }
 
   List<SshAddress> others() {

@@ -9,11 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The files that the options name, or else those that Compose would choose.
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
  */
 record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
   static final Path STANDARD_INPUT = Path.of("-");
-
 
   static ChosenFiles of(Shell shell, List<String> compose, List<String> env, Consumer<String> warn)
       throws IOException {

@@ -1,10 +1,10 @@
 package io.skep.cli.compose;
 
-import io.skep.cli.client.ProjectContext;
-import io.skep.cli.client.SwarmContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.ProjectContext;
+import io.skep.cli.client.SwarmContext;
 import io.skep.compose.FileFormat;
 import io.skep.model.display.PlainText;
 import java.io.IOException;

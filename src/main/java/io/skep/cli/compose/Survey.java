@@ -1,8 +1,8 @@
 package io.skep.cli.compose;
 
-import io.skep.cli.client.ProjectContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.skep.cli.client.ProjectContext;
 import io.skep.compose.FileFormat;
 import io.skep.files.TextFile;
 import java.io.IOException;

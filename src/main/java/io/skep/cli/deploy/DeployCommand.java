@@ -1,7 +1,5 @@
 package io.skep.cli.deploy;
 
-import io.skep.model.Feature;
-import io.skep.model.spec.TraefikRouters;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
@@ -13,8 +11,10 @@ import io.skep.cli.consent.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.compose.FileFormat;
 import io.skep.model.Default;
+import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
+import io.skep.model.spec.TraefikRouters;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.model.stack.StackSpec;
 import java.util.Optional;

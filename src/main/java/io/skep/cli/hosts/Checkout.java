@@ -2,22 +2,31 @@ package io.skep.cli.hosts;
 
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.Directories;
-import java.nio.file.Files;
+import io.skep.model.Release;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.skep.model.Release;
 import java.util.stream.Stream;
 
 /** The source tree from which this command runs, and which can build the Debian package. */
 record Checkout(Path home) {
   private static final List<String> SOURCES =
-      List.of("pom.xml", "skep", "src/main", "deploy/launcher", "deploy/package", "deploy/skep.service", "deploy/example/https/compose.yaml");
+      List.of(
+          "pom.xml",
+          "skep",
+          "src/main",
+          "deploy/launcher",
+          "deploy/package",
+          "deploy/skep.service",
+          "deploy/example/https/compose.yaml");
 
   /** Returns the checkout that the launcher has named; empty for an installed command. */
   static Optional<Checkout> ofLauncher() {
-    return Optional.ofNullable(System.getProperty("skep.checkout")).map(Path::of).map(Checkout::new);
+    return Optional.ofNullable(System.getProperty("skep.checkout"))
+        .map(Path::of)
+        .map(Checkout::new);
   }
 
   private static String name(String arch) {
@@ -67,7 +76,8 @@ record Checkout(Path home) {
       }
       Files.createDirectories(Directories.parent(kept(arch)));
       Files.deleteIfExists(kept(arch));
-      return PackageFile.of(Files.createLink(kept(arch), home.resolve("target/dist").resolve(name(arch))));
+      return PackageFile.of(
+          Files.createLink(kept(arch), home.resolve("target/dist").resolve(name(arch))));
     } catch (IOException e) {
       throw new CommandFailed("cannot build the package: " + CommandFailed.reason(e));
     }

@@ -1,15 +1,15 @@
 package io.skep.cli.hosts;
 
 import io.skep.cli.client.ApiClientOptions;
-import java.util.stream.Collectors;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerConfig;
+import io.skep.cli.client.ProjectContext;
+import io.skep.cli.client.SwarmContext;
+import io.skep.cli.tunnel.SshAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.skep.cli.client.ProjectContext;
-import io.skep.cli.tunnel.SshAddress;
-import io.skep.cli.client.SwarmContext;
+import java.util.stream.Collectors;
 
 /** Chooses the context of a command that works on hosts. */
 final class ContextChoice {
@@ -24,14 +24,17 @@ final class ContextChoice {
     return options
         .namedContext()
         .or(() -> ProjectContext.in(Path.of("").toAbsolutePath()))
-        .or(() -> options.contextName().filter(name -> SwarmContext.find(config, name).isPresent()));
+        .or(
+            () ->
+                options.contextName().filter(name -> SwarmContext.find(config, name).isPresent()));
   }
 
   /**
    * Returns the context of {@code skep setup} that is wanted. If none is, that is the one which has
    * one of these hosts, or the only one. Fails if several are left to choose from.
    */
-  static Optional<SwarmContext> existing(ApiClientOptions options, DockerConfig config, List<SshAddress> hosts) {
+  static Optional<SwarmContext> existing(
+      ApiClientOptions options, DockerConfig config, List<SshAddress> hosts) {
     Optional<String> wanted = wanted(options);
     if (wanted.isPresent()) {
       return SwarmContext.find(config, wanted.get());
@@ -40,16 +43,21 @@ final class ContextChoice {
       return Optional.empty();
     }
     List<SwarmContext> all =
-        SwarmContext.names(config).stream().flatMap(name -> SwarmContext.find(config, name).stream()).toList();
+        SwarmContext.names(config).stream()
+            .flatMap(name -> SwarmContext.find(config, name).stream())
+            .toList();
     List<SwarmContext> having =
         all.stream()
-            .filter(context -> context.hosts().stream().anyMatch(host -> hosts.contains(host.address())))
+            .filter(
+                context ->
+                    context.hosts().stream().anyMatch(host -> hosts.contains(host.address())))
             .toList();
     List<SwarmContext> candidates = having.isEmpty() ? all : having;
     if (candidates.size() > 1) {
       throw new CommandFailed(
           "no context is chosen (expected: --context with one of %s)"
-              .formatted(candidates.stream().map(SwarmContext::name).collect(Collectors.joining(", "))));
+              .formatted(
+                  candidates.stream().map(SwarmContext::name).collect(Collectors.joining(", "))));
     }
     return candidates.stream().findFirst();
   }

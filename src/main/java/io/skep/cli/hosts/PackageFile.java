@@ -1,22 +1,24 @@
 package io.skep.cli.hosts;
 
-import java.security.DigestInputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.skep.cli.client.CommandFailed;
-import java.nio.file.Files;
-import java.util.HexFormat;
 import java.io.IOException;
-import java.util.regex.Matcher;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.nio.file.NoSuchFileException;
-import java.io.OutputStream;
-import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Skep's Debian package on this machine. Hosts check what its name says. */
 record PackageFile(Path path, String version, String arch, String sha256) {
-  private static final Pattern NAME = Pattern.compile("skep_(\\d[\\w.~+-]*)_(amd64|arm64)\\b.*\\.deb");
+  private static final Pattern NAME =
+      Pattern.compile("skep_(\\d[\\w.~+-]*)_(amd64|arm64)\\b.*\\.deb");
   private static final String MAGIC = "!<arch>\n";
 
   /** Reads a file; fails if it is no such package. */
@@ -32,7 +34,10 @@ record PackageFile(Path path, String version, String arch, String sha256) {
       }
       in.transferTo(OutputStream.nullOutputStream());
       return new PackageFile(
-          path, name.group(1), name.group(2), HexFormat.of().formatHex(in.getMessageDigest().digest()));
+          path,
+          name.group(1),
+          name.group(2),
+          HexFormat.of().formatHex(in.getMessageDigest().digest()));
     } catch (NoSuchFileException e) {
       throw new CommandFailed("--package: " + path + " does not exist");
     } catch (IOException | NoSuchAlgorithmException e) {

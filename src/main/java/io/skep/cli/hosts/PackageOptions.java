@@ -1,24 +1,24 @@
 package io.skep.cli.hosts;
 
-import java.util.ArrayList;
-import java.util.Base64;
-import java.io.ByteArrayInputStream;
 import io.skep.cli.client.CommandFailed;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.nio.file.Files;
 import io.skep.hosts.HostFacts;
+import io.skep.model.Release;
+import io.skep.model.display.PlainText;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.skep.model.display.PlainText;
-import io.skep.model.Release;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where hosts get Skep's Debian package, and its way there. */
@@ -102,7 +102,9 @@ public final class PackageOptions {
   private byte[] readKey() {
     if (!source.matches("https?://[\\w.:\\[\\]-]+(/[\\w.~%+/-]*)?")) {
       throw new CommandFailed(
-          "--apt-source: " + PlainText.quoted(source) + " (expected: a URL such as https://apt.example.com)");
+          "--apt-source: "
+              + PlainText.quoted(source)
+              + " (expected: a URL such as https://apt.example.com)");
     }
     Path file = keyFile;
     if (file == null && !source.startsWith("https:")) {
@@ -139,7 +141,8 @@ public final class PackageOptions {
   /** Returns why a host can get no package; empty if it can. */
   Optional<String> obstacle(HostFacts host) {
     if (!paths.isEmpty()) {
-      return Optional.of(host.login() + ": no --package is for its architecture, " + host.get("arch"))
+      return Optional.of(
+              host.login() + ": no --package is for its architecture, " + host.get("arch"))
           .filter(_ -> file(host).isEmpty());
     }
     return Optional.of(host.login() + ": apt knows no package skep; give --package or --apt-source")
@@ -184,7 +187,8 @@ public final class PackageOptions {
             "add_source " + RemoteHost.quoted(source),
             new ByteArrayInputStream(Base64.getDecoder().decode(key)));
       }
-      return new Prepared("skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");
+      return new Prepared(
+          "skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");
     }
     if (host.install("! has_file " + file.sha256() + " || echo yes").isBlank()) {
       try (InputStream content = Files.newInputStream(file.path())) {

@@ -1,19 +1,19 @@
 package io.skep.cli.hosts;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.DeployCommand;
-import io.skep.files.Directories;
 import io.skep.compose.FileFormat;
-import java.nio.file.Files;
+import io.skep.files.Directories;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.ServiceSpec;
 import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.skep.model.display.PlainText;
-import java.io.PrintWriter;
-import io.skep.model.spec.ServiceSpec;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -28,7 +28,9 @@ final class ProxyStack implements AutoCloseable {
   ProxyStack(String email) {
     if (!email.matches("[\\w.+%=-]{1,64}@[A-Za-z0-9.-]{1,253}\\.[A-Za-z0-9-]{2,}")) {
       throw new CommandFailed(
-          "--email: " + PlainText.quoted(email) + " (expected: an address such as you@example.com)");
+          "--email: "
+              + PlainText.quoted(email)
+              + " (expected: an address such as you@example.com)");
     }
     try {
       folder = Files.createTempDirectory("skep");
@@ -54,7 +56,9 @@ final class ProxyStack implements AutoCloseable {
     return services
         .valueStream()
         .map(service -> service.path("Spec"))
-        .filter(spec -> spec.at("/EndpointSpec/Ports").findValuesAsText("PublishedPort").contains("443"))
+        .filter(
+            spec ->
+                spec.at("/EndpointSpec/Ports").findValuesAsText("PublishedPort").contains("443"))
         .filter(spec -> !spec.path("Labels").path(ServiceSpec.STACK_LABEL).asText().equals(NAME))
         .map(spec -> spec.path("Name").asText())
         .findFirst();

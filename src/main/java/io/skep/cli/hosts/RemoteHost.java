@@ -1,25 +1,26 @@
 package io.skep.cli.hosts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import java.time.Duration;
 import io.skep.cli.client.Endpoint;
-import java.util.function.Function;
-import io.skep.hosts.HostFacts;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Instant;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.Objects;
-import java.util.Optional;
+import io.skep.cli.output.Terminal;
 import io.skep.cli.tunnel.RootShell;
 import io.skep.cli.tunnel.SshAddress;
-import io.skep.cli.output.Terminal;
-import java.io.UncheckedIOException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.skep.hosts.HostFacts;
 import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** A host on which this command is root: its scripts, and the API of its daemon. Thread-safe. */
 final class RemoteHost implements AutoCloseable {
@@ -55,8 +56,10 @@ final class RemoteHost implements AutoCloseable {
       shell.open(this::askPassword);
     } catch (IOException e) {
       String words = String.valueOf(e.getMessage());
-      boolean isUnknown = words.contains("Host key verification failed") && !words.contains("CHANGED");
-      throw failure(words + (isUnknown ? " Log in once with ssh, and check the key that it shows." : ""));
+      boolean isUnknown =
+          words.contains("Host key verification failed") && !words.contains("CHANGED");
+      throw failure(
+          words + (isUnknown ? " Log in once with ssh, and check the key that it shows." : ""));
     }
   }
 
@@ -76,7 +79,8 @@ final class RemoteHost implements AutoCloseable {
 
   /** Returns the text of a file beside this class. */
   static String resource(String name) {
-    try (InputStream in = Objects.requireNonNull(RemoteHost.class.getResourceAsStream(name), name)) {
+    try (InputStream in =
+        Objects.requireNonNull(RemoteHost.class.getResourceAsStream(name), name)) {
       return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -147,7 +151,10 @@ final class RemoteHost implements AutoCloseable {
   void awaitDaemon() {
     Waiting.require(
         DAEMON_TIMEOUT,
-        () -> state().matches("|pending") ? login() + ": Skep does not answer; see journalctl -u skep there" : "");
+        () ->
+            state().matches("|pending")
+                ? login() + ": Skep does not answer; see journalctl -u skep there"
+                : "");
   }
 
   /** Returns the address at which another command of this process reaches the daemon as root. */

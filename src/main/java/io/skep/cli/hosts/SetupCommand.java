@@ -1,35 +1,35 @@
 package io.skep.cli.hosts;
 
-import io.skep.cli.client.ApiClientOptions;
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import io.skep.cli.client.CommandFailed;
-import picocli.CommandLine.Model.CommandSpec;
-import io.skep.cli.consent.Consent;
-import io.skep.cli.client.DockerConfig;
-import io.skep.hosts.IpAddress;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.DockerConfig;
+import io.skep.cli.client.ProjectContext;
+import io.skep.cli.client.SwarmContext;
+import io.skep.cli.consent.Consent;
+import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.tunnel.SshAddress;
+import io.skep.hosts.IpAddress;
+import io.skep.hosts.SetupPlan;
+import io.skep.model.display.PlainText;
+import io.skep.model.json.PlainJson;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import picocli.CommandLine.Parameters;
-import io.skep.model.json.PlainJson;
-import io.skep.model.display.PlainText;
-import java.io.PrintWriter;
-import io.skep.cli.client.ProjectContext;
-import io.skep.hosts.SetupPlan;
-import picocli.CommandLine.Spec;
-import io.skep.cli.tunnel.SshAddress;
-import java.util.stream.Stream;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import io.skep.cli.client.SwarmContext;
-import io.skep.cli.consent.Consent.InScript;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code skep setup}. */
 @Command(
@@ -61,13 +61,15 @@ public final class SetupCommand implements Callable<Integer> {
   @Option(
       names = "--managers",
       paramLabel = "N",
-      description = "how many managers the swarm should have (default: 3 if it has three hosts, else 1)")
+      description =
+          "how many managers the swarm should have (default: 3 if it has three hosts, else 1)")
   @Nullable Integer managers;
 
   @Option(
       names = "--subnet",
       paramLabel = "CIDR",
-      description = "the network in which the hosts reach each other (default: a private one if they share one)")
+      description =
+          "the network in which the hosts reach each other (default: a private one if they share one)")
   String subnet = "";
 
   @Override
@@ -79,12 +81,16 @@ public final class SetupCommand implements Callable<Integer> {
       Optional<SwarmContext> known = ContextChoice.existing(options, config, named);
       if (named.isEmpty() && known.isEmpty()) {
         if (proxy == null) {
-          throw new CommandFailed("no host is named (expected: USER@HOST..., or --email for the proxy alone)");
+          throw new CommandFailed(
+              "no host is named (expected: USER@HOST..., or --email for the proxy alone)");
         }
         return proxy.deploy(spec.commandLine().getOut(), passedOn());
       }
       String context =
-          known.map(SwarmContext::name).or(() -> ContextChoice.wanted(options)).orElse(USUAL_CONTEXT);
+          known
+              .map(SwarmContext::name)
+              .or(() -> ContextChoice.wanted(options))
+              .orElse(USUAL_CONTEXT);
       requireFree(config, context, known.isPresent(), named);
       try (SetupSurvey survey = new SetupSurvey(context, known.orElse(null))) {
         survey.run(named);
@@ -95,13 +101,16 @@ public final class SetupCommand implements Callable<Integer> {
 
   private List<SshAddress> named() {
     if (logins.size() > SetupPlan.MAX_HOSTS) {
-      throw new CommandFailed("hosts: %d (expected: <= %d at once)".formatted(logins.size(), SetupPlan.MAX_HOSTS));
+      throw new CommandFailed(
+          "hosts: %d (expected: <= %d at once)".formatted(logins.size(), SetupPlan.MAX_HOSTS));
     }
-    if (managers != null && (managers < 1 || managers > SetupPlan.MAX_MANAGERS || managers % 2 == 0)) {
+    if (managers != null
+        && (managers < 1 || managers > SetupPlan.MAX_MANAGERS || managers % 2 == 0)) {
       throw new CommandFailed("--managers: " + managers + " (expected: 1, 3, 5 or 7)");
     }
     if (!subnet.isEmpty() && !IpAddress.isSubnet(subnet)) {
-      throw new CommandFailed("--subnet: " + PlainText.quoted(subnet) + " (expected: one such as 10.0.0.0/24)");
+      throw new CommandFailed(
+          "--subnet: " + PlainText.quoted(subnet) + " (expected: one such as 10.0.0.0/24)");
     }
     if (!logins.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--host")) {
       throw new CommandFailed("--host with hosts (expected: --context, to name their swarm)");
@@ -114,7 +123,10 @@ public final class SetupCommand implements Callable<Integer> {
                         () ->
                             new CommandFailed(
                                 "host: %s (expected: [USER@]HOST[:PORT])"
-                                    .formatted(PlainText.quoted(login.replaceFirst("^([^/:@\\[]*):.*@", "$1:PASSWORD@"))))))
+                                    .formatted(
+                                        PlainText.quoted(
+                                            login.replaceFirst(
+                                                "^([^/:@\\[]*):.*@", "$1:PASSWORD@"))))))
         .distinct()
         .toList();
   }
@@ -133,10 +145,13 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   /** An ordinary context is taken over only if it leads to one of the hosts. */
-  private static void requireFree(DockerConfig config, String context, boolean isOwn, List<SshAddress> named) {
+  private static void requireFree(
+      DockerConfig config, String context, boolean isOwn, List<SshAddress> named) {
     if (!SwarmContext.isName(context)) {
       throw new CommandFailed(
-          "context: " + PlainText.quoted(context) + " (expected: two or more letters, digits and _.+-)");
+          "context: "
+              + PlainText.quoted(context)
+              + " (expected: two or more letters, digits and _.+-)");
     }
     if (!isOwn
         && config.hasContext(context)
@@ -166,7 +181,9 @@ public final class SetupCommand implements Callable<Integer> {
         .forEach(host -> packages.obstacle(host).ifPresent(refusals::add));
     ProxyStack.otherProxy(services)
         .filter(_ -> proxy != null)
-        .ifPresent(name -> refusals.add("--email: the service " + name + " has port 443; remove it first"));
+        .ifPresent(
+            name ->
+                refusals.add("--email: the service " + name + " has port 443; remove it first"));
     survey.notes().forEach(text::println);
     if (!refusals.isEmpty()) {
       refusals.subList(0, refusals.size() - 1).forEach(spec.commandLine().getErr()::println);
@@ -174,7 +191,8 @@ public final class SetupCommand implements Callable<Integer> {
     }
     SetupText words = new SetupText(plan, survey.swarm() == null, proxy != null, packages);
     words.print(text, context);
-    ObjectNode json = PlainJson.MAPPER.createObjectNode().put("context", context).put("dryRun", consent.dryRun);
+    ObjectNode json =
+        PlainJson.MAPPER.createObjectNode().put("context", context).put("dryRun", consent.dryRun);
     for (SetupPlan.Step step : plan.steps()) {
       json.withArrayProperty("hosts")
           .addObject()
@@ -198,7 +216,8 @@ public final class SetupCommand implements Callable<Integer> {
         run.checkNetwork(swarm); // The proxy's copies of its certificates travel encrypted.
       }
     } catch (CommandFailed failure) {
-      throw new CommandFailed(failure.getMessage() + ". Mend that, and run this command again to go on.");
+      throw new CommandFailed(
+          failure.getMessage() + ". Mend that, and run this command again to go on.");
     }
     options.print(
         spec,

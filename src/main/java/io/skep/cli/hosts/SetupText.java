@@ -1,33 +1,40 @@
 package io.skep.cli.hosts;
 
+import io.skep.cli.output.Table;
+import io.skep.hosts.SetupPlan;
+import io.skep.hosts.SetupPlan.Step;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.io.PrintWriter;
-import io.skep.hosts.SetupPlan;
-import io.skep.cli.output.Table;
-import io.skep.hosts.SetupPlan.Step;
 
 /** Prints the plan of {@code skep setup}. */
 record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptions packages) {
   void print(PrintWriter out, String context) {
     out.printf(
-        isNew ? "Plan for a new swarm, with the Docker context %s:%n" : "Plan for the swarm of the context %s:%n",
+        isNew
+            ? "Plan for a new swarm, with the Docker context %s:%n"
+            : "Plan for the swarm of the context %s:%n",
         context);
     Table table = new Table("HOST", "NAME", "ADDRESS", "STEPS");
     plan.steps()
-        .forEach(step -> table.add(step.host().login(), step.host().hostname(), step.address(), steps(step)));
+        .forEach(
+            step ->
+                table.add(
+                    step.host().login(), step.host().hostname(), step.address(), steps(step)));
     table.print(out);
     plan.promotions().forEach(node -> out.println(node.name() + " becomes a manager."));
     if (isNew) {
-      out.println("Tasks wait for their data, old images are removed, and each manager makes a daily backup.");
+      out.println(
+          "Tasks wait for their data, old images are removed, and each manager makes a daily backup.");
       out.println(
           plan.encrypts()
               ? "Networks are encrypted, as the hosts use public addresses."
               : "Networks are not encrypted, as the hosts use private addresses.");
     }
     if (wantsProxy) {
-      out.println("The stack " + ProxyStack.NAME + " runs Traefik, with certificates from Let's Encrypt.");
+      out.println(
+          "The stack " + ProxyStack.NAME + " runs Traefik, with certificates from Let's Encrypt.");
     }
     printFirewalls(out);
     plan.notes().forEach(out::println);
@@ -45,7 +52,8 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
         steps.add("install " + packages.describe(step.host()));
       }
     }
-    Optional.ofNullable(step.replaces()).ifPresent(node -> steps.add("remove the lost node " + node.name()));
+    Optional.ofNullable(step.replaces())
+        .ifPresent(node -> steps.add("remove the lost node " + node.name()));
     steps.add(
         switch (step.entry()) {
           case CREATES -> "create the swarm";
@@ -57,9 +65,11 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
   }
 
   private void printFirewalls(PrintWriter out) {
-    boolean hasJoins = plan.steps().stream().anyMatch(step -> step.entry() != SetupPlan.Entry.IS_MEMBER);
+    boolean hasJoins =
+        plan.steps().stream().anyMatch(step -> step.entry() != SetupPlan.Entry.IS_MEMBER);
     if (hasJoins && (plan.steps().size() > 1 || !isNew)) {
-      out.println("Firewalls must allow these ports between the hosts: 2377, 2378, 7946/tcp and 4789, 4790/udp.");
+      out.println(
+          "Firewalls must allow these ports between the hosts: 2377, 2378, 7946/tcp and 4789, 4790/udp.");
       for (Step step : plan.steps()) {
         if (step.host().has("firewall")) {
           out.printf(

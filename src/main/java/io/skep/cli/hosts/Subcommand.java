@@ -1,8 +1,8 @@
 package io.skep.cli.hosts;
 
-import java.util.concurrent.Callable;
-import java.util.List;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /** Runs another command of this program as a step of the present one. */

@@ -1,20 +1,21 @@
 package io.skep.cli.hosts;
 
-import io.skep.files.AtomicFile;
-import io.skep.cli.client.CommandFailed;
-import java.util.function.Consumer;
-import java.nio.file.Files;
-import io.skep.hosts.HostFacts;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.CommandFailed;
+import io.skep.files.AtomicFile;
+import io.skep.hosts.HostFacts;
+import io.skep.model.json.PlainJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.skep.model.json.PlainJson;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.jspecify.annotations.Nullable;
 
 /** Has managers back up their swarm, for a key that only this machine keeps. */
 record SwarmBackups(String context, Consumer<String> say) {
@@ -42,7 +43,12 @@ record SwarmBackups(String context, Consumer<String> say) {
       Files.createDirectories(keyDirectory());
       String text = "# public key: " + recipient + "\n" + made.path("key").asText() + "\n";
       AtomicFile.replace(file, text.getBytes(UTF_8), AtomicFile.PRIVATE);
-      say.accept("The swarm's backups in " + DIRECTORY + " open only with " + file + ". Keep a copy of it.");
+      say.accept(
+          "The swarm's backups in "
+              + DIRECTORY
+              + " open only with "
+              + file
+              + ". Keep a copy of it.");
       return recipient;
     } catch (JsonProcessingException e) {
       throw manager.failure("skep backup has printed no JSON");
@@ -54,11 +60,14 @@ record SwarmBackups(String context, Consumer<String> say) {
   /** Starts the daily backups on the managers that make none, for the keys of those that do. */
   void enable(Map<RemoteHost, HostFacts> managers) {
     List<RemoteHost> lacking =
-        managers.keySet().stream().filter(host -> recipients(managers.get(host)).findAny().isEmpty()).toList();
+        managers.keySet().stream()
+            .filter(host -> recipients(managers.get(host)).findAny().isEmpty())
+            .toList();
     if (lacking.isEmpty()) {
       return;
     }
-    List<String> known = managers.values().stream().flatMap(SwarmBackups::recipients).distinct().toList();
+    List<String> known =
+        managers.values().stream().flatMap(SwarmBackups::recipients).distinct().toList();
     String keys = known.isEmpty() ? withNewKey(lacking.getFirst()) : String.join(" ", known);
     String script =
         """

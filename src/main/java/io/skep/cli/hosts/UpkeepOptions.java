@@ -1,11 +1,11 @@
 package io.skep.cli.hosts;
 
-import java.util.ArrayList;
 import io.skep.cli.client.CommandFailed;
-import java.time.Duration;
-import io.skep.model.spec.GoDuration;
-import java.util.List;
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.GoDuration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options of a command that works on the nodes in turn. */
@@ -30,7 +30,9 @@ public final class UpkeepOptions {
         .orElseThrow(
             () ->
                 new CommandFailed(
-                    "--timeout: " + PlainText.quoted(timeout) + " (expected: a duration such as 90s or 20m, up to 24h)"));
+                    "--timeout: "
+                        + PlainText.quoted(timeout)
+                        + " (expected: a duration such as 90s or 20m, up to 24h)"));
   }
 
   List<String> ignored() {

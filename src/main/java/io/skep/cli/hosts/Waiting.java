@@ -1,13 +1,13 @@
 package io.skep.cli.hosts;
 
 import io.skep.cli.client.CommandFailed;
-import java.util.concurrent.CompletableFuture;
+import io.skep.cli.client.Polling;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
-import java.util.List;
-import io.skep.cli.client.Polling;
 import java.util.function.Supplier;
 
 /** Waits for hosts and their swarm, and works on hosts side by side. */
@@ -54,7 +54,10 @@ final class Waiting {
   static <H, T> List<T> sideBySide(List<H> hosts, Function<H, T> work) {
     List<CompletableFuture<T>> all;
     try (ExecutorService threads = Executors.newFixedThreadPool(MAX_HOSTS_AT_ONCE)) {
-      all = hosts.stream().map(host -> CompletableFuture.supplyAsync(() -> work.apply(host), threads)).toList();
+      all =
+          hosts.stream()
+              .map(host -> CompletableFuture.supplyAsync(() -> work.apply(host), threads))
+              .toList();
     }
     List<String> failures =
         all.stream()

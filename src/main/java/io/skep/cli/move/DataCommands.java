@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 /** {@code skep data}: lists, moves and repairs local volumes. */
 @Command(
     name = "data",
-    description = "List the local volumes of services, move and restore them, and decide about lost data.",
+    description =
+        "List the local volumes of services, move and restore them, and decide about lost data.",
     subcommands = {
       DataCommands.Start.class,
       DataCommands.Listing.class,

@@ -1,7 +1,5 @@
 package io.skep.cli.move;
 
-import java.time.Duration;
-import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -10,6 +8,8 @@ import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.display.Sizes;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -47,7 +47,8 @@ final class VolumeList implements Runnable {
   }
 
   private static void print(PrintWriter out, JsonNode answer) {
-    Table table = new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "BACKUP", "OLD COPIES");
+    Table table =
+        new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "BACKUP", "OLD COPIES");
     for (JsonNode volume : answer.path("volumes")) {
       table.add(
           volume.path("name").asText(),
@@ -77,7 +78,8 @@ final class VolumeList implements Runnable {
     if (!volume.has("lastBackup")) {
       return volume.path("needsBackup").asBoolean() ? "none" : "-";
     }
-    Duration age = Duration.between(Instant.parse(volume.path("lastBackup").asText()), Instant.now());
+    Duration age =
+        Duration.between(Instant.parse(volume.path("lastBackup").asText()), Instant.now());
     return (age.toHours() >= 48
             ? age.toDays() + " days"
             : age.toMinutes() >= 120 ? age.toHours() + " h" : Math.max(0, age.toMinutes()) + " min")

@@ -1,10 +1,5 @@
 package io.skep.cli.swarm;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.skep.cli.hosts.NodeUpgrades;
-import io.skep.cli.hosts.PackageOptions;
-import io.skep.cli.hosts.UpkeepOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
@@ -12,10 +7,15 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.hosts.NodeUpgrades;
+import io.skep.cli.hosts.PackageOptions;
+import io.skep.cli.hosts.UpkeepOptions;
 import io.skep.cli.output.Table;
 import io.skep.model.Release;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
 /** {@code skep upgrade}. */
 @Command(
     name = "upgrade",
-    description = "Upgrade the nodes over SSH, show their versions, finish an upgrade, or adopt new defaults.")
+    description =
+        "Upgrade the nodes over SSH, show their versions, finish an upgrade, or adopt new defaults.")
 public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
@@ -47,7 +48,10 @@ public final class UpgradeCommand implements Callable<Integer> {
               + " which no node can be downgraded; defaults lists and adopts changed defaults")
   String step = "status";
 
-  @Parameters(index = "1..*", paramLabel = "NODE", description = "with nodes: only these (default: all)")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "NODE",
+      description = "with nodes: only these (default: all)")
   List<String> nodes = new ArrayList<>();
 
   @Option(
@@ -65,7 +69,8 @@ public final class UpgradeCommand implements Callable<Integer> {
       return new NodeUpgrades(spec, options, consent, packages, upkeep).run(nodes);
     }
     if (packages.isGiven() || !nodes.isEmpty()) {
-      throw new CommandFailed("a package or a node with " + step + " (expected: skep upgrade nodes)");
+      throw new CommandFailed(
+          "a package or a node with " + step + " (expected: skep upgrade nodes)");
     }
     try (ApiClient api = options.connect()) {
       if (step.equals("defaults")) {

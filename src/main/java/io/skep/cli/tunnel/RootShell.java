@@ -1,28 +1,29 @@
 package io.skep.cli.tunnel;
 
-import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skep.cli.tunnel.SshProcesses.Started;
 import io.skep.files.Directories;
-import java.time.Duration;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.nio.channels.ServerSocketChannel;
 import java.util.function.Supplier;
-import java.net.UnixDomainSocketAddress;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.skep.cli.tunnel.SshProcesses.Started;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs scripts as root on another host, by SSH and, for any other user, by sudo. It also has a local
- * socket that leads to Skep's daemon there, so that tokens and keys travel in requests, and appear
- * in no list of processes. Thread-safe.
+ * Runs scripts as root on another host, by SSH and, for any other user, by sudo. It also has a
+ * local socket that leads to Skep's daemon there, so that tokens and keys travel in requests, and
+ * appear in no list of processes. Thread-safe.
  */
 public final class RootShell implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);

@@ -1,12 +1,12 @@
 package io.skep.cli.tunnel;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,8 @@ final class SshProcesses {
     }
   }
 
-  SshProcesses(SshAddress address, Map<String, String> environment, Path control, Duration connectTimeout) {
+  SshProcesses(
+      SshAddress address, Map<String, String> environment, Path control, Duration connectTimeout) {
     this.connectTimeout = connectTimeout;
     this.address = address;
     this.environment = environment;

@@ -1,11 +1,11 @@
 package io.skep.cli.tunnel;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.skep.cli.tunnel.SshProcesses.Started;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
 
 /** The way to the daemon on one host, by {@code docker system dial-stdio} over SSH. */
 final class SshRoute {

@@ -1,25 +1,22 @@
 package io.skep.cli.tunnel;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import io.skep.files.Directories;
-import java.util.stream.Stream;
-import io.skep.model.SwarmHeader;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.skep.cli.tunnel.SshProcesses.Started;
+import io.skep.files.Directories;
+import io.skep.model.SwarmHeader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +68,8 @@ public final class SshTunnel implements AutoCloseable {
         others.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : CONNECT_TIMEOUT_WITH_OTHERS;
     for (SshAddress host : Stream.concat(Stream.of(address), others.hosts().stream()).toList()) {
       Path control = folder.resolve("c" + routes.size());
-      routes.add(new SshRoute(host, skepSocket, new SshProcesses(host, environment, control, timeout)));
+      routes.add(
+          new SshRoute(host, skepSocket, new SshProcesses(host, environment, control, timeout)));
     }
     this.route = routes.getFirst();
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));

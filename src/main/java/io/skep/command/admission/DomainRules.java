@@ -1,16 +1,16 @@
 package io.skep.command.admission;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.skep.model.Rejection;
 import io.skep.entity.service.Service;
-import io.skep.model.ServiceId;
 import io.skep.entity.service.ServiceRejection;
+import io.skep.model.Rejection;
+import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.state.SwarmView;
 import io.skep.model.spec.TraefikRouters;
 import io.skep.model.spec.TraefikRouters.Domain;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a domain in one stack. Within a stack it may pass from one service to another, in either

@@ -1,14 +1,14 @@
 package io.skep.diagnosis.doctor;
 
-import io.skep.model.spec.BackupLabels;
-import java.util.stream.Collectors;
-import io.skep.state.VolumeBackups;
 import io.skep.diagnosis.verdict.DataFault;
+import io.skep.model.spec.BackupLabels;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
+import io.skep.state.VolumeBackups;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Checks the local volumes of services. */
 final class DataChecks {
@@ -56,7 +56,9 @@ final class DataChecks {
               "No job backs up volume %s%s. Add one with the label %s."
                   .formatted(
                       unsaved.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
-                      unsaved.size() > MAX_NAMES ? " and " + (unsaved.size() - MAX_NAMES) + " more" : "",
+                      unsaved.size() > MAX_NAMES
+                          ? " and " + (unsaved.size() - MAX_NAMES) + " more"
+                          : "",
                       BackupLabels.BACKUP)));
     }
     return checks;

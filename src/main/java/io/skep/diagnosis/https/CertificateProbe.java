@@ -1,24 +1,24 @@
 package io.skep.diagnosis.https;
 
-import java.util.Collection;
-import java.security.GeneralSecurityException;
+import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Instant;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.List;
-import java.util.regex.Pattern;
-import io.skep.model.display.PlainText;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
-import java.util.stream.Stream;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import javax.net.ssl.SSLParameters;
 
 /** Gets the certificate for a domain from a port, by a TLS handshake that ends with its arrival. */
 public final class CertificateProbe {

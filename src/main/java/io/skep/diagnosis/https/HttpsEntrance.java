@@ -1,16 +1,16 @@
 package io.skep.diagnosis.https;
 
-import java.util.Comparator;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
 import io.skep.state.Endpoints;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import io.skep.state.LocalData;
 import java.util.Optional;
-import io.skep.model.ServiceId;
 import java.util.stream.Stream;
-import io.skep.state.SwarmView;
-import io.skep.entity.task.Task;
 
 /**
  * The service that publishes port 443, and the addresses at which nodes that are up accept its

@@ -2,10 +2,10 @@ package io.skep.diagnosis.https;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.time.LocalDate;
-import org.jspecify.annotations.Nullable;
 import java.time.ZoneOffset;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client gets when it asks the swarm for a domain over TLS.

@@ -1,6 +1,5 @@
 package io.skep.diagnosis.verdict;
 
-import io.skep.state.VolumeBackups;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
@@ -9,6 +8,7 @@ import io.skep.orchestrator.data.DataRepairs;
 import io.skep.orchestrator.data.RecordUpdates;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
+import io.skep.state.VolumeBackups;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -162,7 +162,9 @@ public record DataFault(
   /** Returns the command for a slot whose data are lost: a restore if it has a backup. */
   public static String afterLoss(LocalData data, String service, String slot) {
     if (new VolumeBackups(data).hasBackup(service)) {
-      return "skep data restore " + slot + "  # only if the data are lost: restores the last backup";
+      return "skep data restore "
+          + slot
+          + "  # only if the data are lost: restores the last backup";
     }
     return "skep data start-empty "
         + slot

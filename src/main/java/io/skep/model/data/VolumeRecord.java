@@ -1,6 +1,5 @@
 package io.skep.model.data;
 
-import org.jspecify.annotations.Nullable;
 import io.skep.model.DataHost;
 import io.skep.model.Immutable;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One local volume on one host. It is the current copy of those users whose slots have their home
@@ -122,7 +122,8 @@ public record VolumeRecord(
   }
 
   public VolumeRecord with(Content next) {
-    return new VolumeRecord(name, host, original, next, users, owner, currentSince, version, lastBackup);
+    return new VolumeRecord(
+        name, host, original, next, users, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record with this user in place of the same one, or as a new one. */
@@ -136,7 +137,8 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withUsers(List<SlotUse> next) {
-    return new VolumeRecord(name, host, original, content, next, owner, currentSince, version, lastBackup);
+    return new VolumeRecord(
+        name, host, original, content, next, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record with each user changed by a function. */
@@ -145,25 +147,37 @@ public record VolumeRecord(
   }
 
   public VolumeRecord ownedBy(Map<String, String> labels) {
-    return new VolumeRecord(name, host, original, content, users, labels, currentSince, version, lastBackup);
+    return new VolumeRecord(
+        name, host, original, content, users, labels, currentSince, version, lastBackup);
   }
 
   public VolumeRecord on(DataHost next) {
-    return new VolumeRecord(name, next, original, content, users, owner, currentSince, version, lastBackup);
+    return new VolumeRecord(
+        name, next, original, content, users, owner, currentSince, version, lastBackup);
   }
 
   /** Returns the record of the volume that has got this one's files under another name. */
   public VolumeRecord setAsideAs(String next) {
     return new VolumeRecord(
-        next, host, name, Content.of(CopyState.FILLED), users, owner, currentSince, version, lastBackup);
+        next,
+        host,
+        name,
+        Content.of(CopyState.FILLED),
+        users,
+        owner,
+        currentSince,
+        version,
+        lastBackup);
   }
 
   public VolumeRecord madeCurrentAt(long index) {
-    return new VolumeRecord(name, host, original, content, users, owner, index, version, lastBackup);
+    return new VolumeRecord(
+        name, host, original, content, users, owner, index, version, lastBackup);
   }
 
   public VolumeRecord at(long index) {
-    return new VolumeRecord(name, host, original, content, users, owner, currentSince, index, lastBackup);
+    return new VolumeRecord(
+        name, host, original, content, users, owner, currentSince, index, lastBackup);
   }
 
   public VolumeRecord backedUpBy(@Nullable LastBackup backup) {

@@ -1,12 +1,12 @@
 package io.skep.model.spec;
 
-import java.util.ArrayList;
 import io.skep.model.spec.container.ContainerSpec;
-import java.util.List;
 import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.skep.model.spec.container.VolumeOptions;
 
 /**
  * The labels of a job that backs up local volumes. Skep does not look into the backup: it runs the

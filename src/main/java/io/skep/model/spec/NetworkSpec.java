@@ -63,7 +63,19 @@ public record NetworkSpec(
     all.putIfAbsent(ENCRYPTED_BY_DEFAULT.getKey(), ENCRYPTED_BY_DEFAULT.getValue());
     return spans()
         ? new NetworkSpec(
-            name, labels, driver, all, internal, attachable, ingress, ipv6, ipamDriver, ipamOptions, pools, predefined, configFrom)
+            name,
+            labels,
+            driver,
+            all,
+            internal,
+            attachable,
+            ingress,
+            ipv6,
+            ipamDriver,
+            ipamOptions,
+            pools,
+            predefined,
+            configFrom)
         : this;
   }
 

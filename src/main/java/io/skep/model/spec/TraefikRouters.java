@@ -1,7 +1,7 @@
 package io.skep.model.spec;
 
-import java.util.ArrayList;
 import io.skep.model.Immutable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,34 +1,34 @@
 package io.skep.orchestrator.data;
 
-import java.util.ArrayList;
-import io.skep.model.spec.BackupLabels;
-import java.time.temporal.ChronoUnit;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import io.skep.orchestrator.Eligibility;
-import io.skep.model.data.LastBackup;
-import java.util.List;
-import io.skep.state.LocalData;
-import java.util.regex.Matcher;
-import io.skep.scheduler.MoveTargets;
-import io.skep.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.skep.model.OneOff;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import io.skep.model.display.PlainText;
-import io.skep.model.data.SlotUse;
-import java.util.stream.Stream;
-import io.skep.state.SwarmView;
-import io.skep.model.TaskId;
-import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.TaskState;
-import io.skep.state.Versioned;
-import io.skep.state.VolumeBackups;
-import io.skep.model.data.VolumeRecord;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.TaskId;
+import io.skep.model.data.LastBackup;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.VolumeRecord;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.BackupLabels;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.Eligibility;
+import io.skep.scheduler.MoveTargets;
+import io.skep.state.LocalData;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import io.skep.state.VolumeBackups;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans to give a slot its volumes back from a backup. A one-off task of the backup job fills new
@@ -160,7 +160,10 @@ public record BackupRestore(LocalData data, Service service) {
   private boolean isInReach(VolumeRecord record) {
     return record.state().needsProtection()
         && !record.state().isLost()
-        && data.view().node(data.node(record.host())).filter(it -> !it.value().isDown()).isPresent();
+        && data.view()
+            .node(data.node(record.host()))
+            .filter(it -> !it.value().isDown())
+            .isPresent();
   }
 
   /** Returns why a node cannot run the job's command and then the slot; empty if it can. */
@@ -213,7 +216,10 @@ public record BackupRestore(LocalData data, Service service) {
             slot,
             node,
             repairs().current(slot).stream()
-                .map(it -> it.on(data.host(node)).setAsideAs(BackupLabels.restoredName(it.name(), task)))
+                .map(
+                    it ->
+                        it.on(data.host(node))
+                            .setAsideAs(BackupLabels.restoredName(it.name(), task)))
                 .toList());
   }
 

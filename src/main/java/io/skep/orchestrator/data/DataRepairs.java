@@ -1,6 +1,5 @@
 package io.skep.orchestrator.data;
 
-import io.skep.state.VolumeBackups;
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.Service;
@@ -15,6 +14,7 @@ import io.skep.scheduler.MoveTargets;
 import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.SwarmView;
+import io.skep.state.VolumeBackups;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.skep.orchestrator.oneoff;
 
-import io.skep.model.spec.BackupLabels;
-import io.skep.orchestrator.data.BackupRestore;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
@@ -13,9 +11,11 @@ import io.skep.model.Rejection;
 import io.skep.model.Rejection.Code;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.data.BackupRestore;
 import io.skep.state.SwarmView;
 import java.util.Comparator;
 import java.util.List;
@@ -72,7 +72,13 @@ public final class OneOffs {
           .choose(run.slot(), node)) {
         case OneOffPlace.Nowhere nowhere -> refuse(service, nowhere.why());
         case OneOffPlace.At at ->
-            created(owner, id, service, labels, at.slot(), OneOffSpec.of(service.spec(), run, at.node()));
+            created(
+                owner,
+                id,
+                service,
+                labels,
+                at.slot(),
+                OneOffSpec.of(service.spec(), run, at.node()));
       };
     }
     return switch (BackupRestore.of(view, restores, node)) {
@@ -83,13 +89,23 @@ public final class OneOffs {
         labels.put(BackupLabels.RESTORES, plan.slot());
         TaskSpec usual = OneOffSpec.of(service.spec(), run, plan.node());
         yield created(
-            owner, id, service, labels, plan.jobSlot(), BackupLabels.restoring(usual, plan.volumes()));
+            owner,
+            id,
+            service,
+            labels,
+            plan.jobSlot(),
+            BackupLabels.restoring(usual, plan.volumes()));
       }
     };
   }
 
   private static Decision<TaskCreated> created(
-      ServiceId owner, TaskId id, Service service, Map<String, String> labels, long slot, TaskSpec spec) {
+      ServiceId owner,
+      TaskId id,
+      Service service,
+      Map<String, String> labels,
+      long slot,
+      TaskSpec spec) {
     return Decision.accept(
         new TaskCreated(
             OneOff.id(owner, id),

@@ -59,7 +59,8 @@ public record RunRequest(
     if (cmd.isEmpty() || cmd.getFirst().isEmpty()) {
       return fault("Cmd", "empty", "a command and its arguments");
     }
-    String all = String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node + restores;
+    String all =
+        String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node + restores;
     if (all.length() > LONGEST) {
       return fault("command and variables", all.length() + " characters", "<= " + LONGEST);
     }

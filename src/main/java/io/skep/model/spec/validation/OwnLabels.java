@@ -1,11 +1,11 @@
 package io.skep.model.spec.validation;
 
-import io.skep.model.spec.BackupLabels;
 import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ContainerOption;

@@ -1,7 +1,7 @@
 package io.skep.model.spec.validation;
 
-import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
 import io.skep.model.spec.swarm.CaConfig;
