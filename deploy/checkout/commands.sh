@@ -15,8 +15,8 @@ In this checkout (see CONTRIBUTING.md):
   chaos, chaos-maintenance, chaos-networks
                 Inject faults into a swarm of simulated hosts.
   soak          Restart tasks for hours, and fail on a leak: 'soak DIRECTORY MINUTES'.
-  try-example, try-package, try-tutorial, try-upgrade
-                Try the example stack, the packages, the tutorial or an upgrade.
+  try-example, try-package, try-tutorial, try-upgrade, try-upkeep
+                Try the example stack, the packages, the tutorial, an upgrade, or a swarm's life.
   try-host      Try the package on an emulated Debian 13 with its own kernel.
   bench, bench-age, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
@@ -59,6 +59,7 @@ program_of() {
     try-example) echo io.skep.multijvm.ExampleStack ;;
     try-host) echo io.skep.multijvm.host.TryHost ;;
     try-tutorial) echo io.skep.multijvm.tutorial.TryTutorial ;;
+    try-upkeep) echo io.skep.multijvm.tutorial.TryUpkeep ;;
     try-upgrade) echo io.skep.multijvm.Upgrade ;;
   esac
 }
@@ -166,7 +167,7 @@ run_program() {
       want sshd openssh-server
       install_missing
       ;;
-    compare | try-host | try-tutorial)
+    compare | try-host | try-tutorial | try-upkeep)
       want_build
       want_engine
       want busybox busybox
@@ -175,8 +176,10 @@ run_program() {
         try-host*) want_virtual_machines ;;
         *--package* | try-*) want_fresh_machines ;;
       esac
-      if [ "$name" = try-tutorial ]; then
-        want ssh openssh-client
+      if [ "$name" = try-tutorial ] || [ "$name" = try-upkeep ]; then
+        want_apt_repository
+        want docker-registry docker-registry
+        want sshd openssh-server
         want openssl openssl
         want pebble pebble
       fi

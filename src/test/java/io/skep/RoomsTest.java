@@ -228,6 +228,7 @@ final class RoomsTest {
             "api.control.ManagerPromotion",
             "api.swarm.UpgradeRoutes",
             "cli.client.ApiClient",
+            "cli.hosts.NodeUpgrades",
             "model.Default",
             "node.StoredDefaults",
             "state.Fold",

@@ -31,7 +31,8 @@ public final class StandIns {
     load(engine, image, assemble(image));
   }
 
-  static void load(DockerCli engine, String image, Path folder) {
+  /** Gives an engine the files in a folder of {@link #assemble} under a name. */
+  public static void load(DockerCli engine, String image, Path folder) {
     List<String> command = new ArrayList<>(List.of("import"));
     try {
       Files.readAllLines(folder.resolve("changes"))

@@ -1,5 +1,6 @@
 package io.skep.multijvm.tutorial;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -12,34 +13,19 @@ import java.util.regex.Pattern;
  * @param shown the lines of output that the page shows
  */
 record Command(String host, String script, List<String> shown) {
-  static final String ALL = "all";
-
-  private static final Pattern PART =
-      Pattern.compile(
-          "^Save this file as `(?<file>[^`]+)` on `(?<host>\\w+)`"
-              + "|^```(?<language>\\w*)\n(?<block>.*?)^```",
-          Pattern.MULTILINE | Pattern.DOTALL);
+  private static final Pattern SESSION =
+      Pattern.compile("^```console\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
   private static final Pattern PROMPT = Pattern.compile("(\\w+)\\$ (.*)");
-  private static final Pattern READ = Pattern.compile("(docker \\w+ ls|curl) .*|.* ls");
+  private static final Pattern READ = Pattern.compile("(skep why|curl) .*|.* ls");
 
-  /** Reads all commands of the page. A file that the reader is told to save becomes one too. */
+  /** Reads all commands of the page. */
   static List<Command> allIn(String page) {
-    List<Command> commands = new ArrayList<>();
-    Command save = null;
-    for (Matcher part = PART.matcher(page); part.find(); ) {
-      if (part.group("file") != null) {
-        save = new Command(part.group("host"), "cat >" + part.group("file"), List.of());
-      } else if (save != null) {
-        String script = save.script + " <<'END'\n" + part.group("block") + "END";
-        commands.add(new Command(save.host, script, List.of()));
-        save = null;
-      } else {
-        for (String text : part.group("block").split("\n(?=\\w+\\$ )", -1)) {
-          commands.add(of(text.lines().toList()));
-        }
-      }
-    }
-    return commands;
+    return SESSION
+        .matcher(page)
+        .results()
+        .flatMap(block -> Stream.of(block.group(1).split("\n(?=\\w+\\$ )", -1)))
+        .map(text -> of(text.lines().toList()))
+        .toList();
   }
 
   private static Command of(List<String> lines) {
@@ -78,7 +64,7 @@ record Command(String host, String script, List<String> shown) {
     return lines.stream()
         .map(
             line ->
-                line.replaceAll("SWMTKN-\\S+", "TOKEN")
+                line.replaceAll("until \\d{4}-\\d\\d-\\d\\d", "until DAY")
                     .replaceAll("(\\d{4}-\\d\\d-\\d\\d )?\\d\\d:\\d\\d:\\d\\d", "TIME")
                     .replaceAll("^[a-z0-9]{12} |\\b[a-z0-9]{25}\\b", "ID ")
                     .replaceAll("\\.\\d+ \\([a-z0-9]{7}\\)", ".SLOT (ID)")

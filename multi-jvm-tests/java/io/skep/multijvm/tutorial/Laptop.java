@@ -1,5 +1,7 @@
 package io.skep.multijvm.tutorial;
 
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import static io.skep.testbed.Wait.await;
 
 import io.skep.multijvm.stacks.StandIns;
@@ -18,14 +20,19 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A host that is no node and runs no engine. It has SSH, Docker's and Skep's clients, and a copy of
- * the examples. It also plays Let's Encrypt, with Pebble, and the DNS for {@link #DOMAIN}.
+ * the examples. It also plays Let's Encrypt, with Pebble, the DNS for {@link #DOMAIN}, Docker Hub and
+ * a server for backups.
  */
 final class Laptop implements AutoCloseable {
   static final String NAME = "laptop";
   static final String DOMAIN = "notes.example.com";
-  static final Duration LIMIT = Duration.ofMinutes(10);
+  static final Duration LIMIT = Duration.ofMinutes(30);
 
-  private static final List<String> IMAGES = List.of("debian:12-slim", "postgres:15", "traefik:v3");
+  /** The stand-ins for Docker Hub's images. */
+  private static final Map<String, String> IMAGES =
+      Map.of("debian:12-slim", "debian", "postgres:15", "restic", "traefik:v3", "traefik", "busybox:1.37", "busybox");
+
+  private static final int REGISTRY_PORT = 5000;
 
   /** Needs the variables {@code own} and {@code node}, which are addresses, and {@code domain}. */
   private static final String SETUP =
@@ -35,7 +42,7 @@ final class Laptop implements AutoCloseable {
       cat >bin/ssh <<END
       #!/bin/sh
       exec /usr/bin/ssh -F none -i $PWD/key -o UserKnownHostsFile=$PWD/known \\
-        -o StrictHostKeyChecking=accept-new -o LogLevel=ERROR "\\$@"
+        -o StrictHostKeyChecking=yes -o LogLevel=ERROR "\\$@"
       END
       chmod +x bin/ssh
       printf '%s\\n' "resolve = $domain:443:$node" "resolve = $domain:80:$node" 'noproxy = *' >.curlrc
@@ -61,7 +68,6 @@ final class Laptop implements AutoCloseable {
    */
   Laptop(Lan lan, String entrance) throws IOException {
     host = EngineHost.start(NAME, lan, "", 0);
-    host.stopEngine();
     home = Files.createDirectory(host.folder().resolve("home"));
     Ran.of(LIMIT, List.of("cp", "-r", "deploy/example", home.toString())).orThrow();
     run("cd; own=%s node=%s domain=%s\n".formatted(host.address(), entrance, DOMAIN) + SETUP)
@@ -74,7 +80,7 @@ final class Laptop implements AutoCloseable {
   /** Starts to make the stand-ins for Docker Hub's images, which takes minutes the first time. */
   static CompletableFuture<Void> assembleImages() {
     return CompletableFuture.runAsync(
-        () -> IMAGES.forEach(StandIns::assemble), Thread::startVirtualThread);
+        () -> IMAGES.values().forEach(StandIns::assemble), Thread::startVirtualThread);
   }
 
   /** Returns the line for {@code authorized_keys}. */
@@ -84,11 +90,67 @@ final class Laptop implements AutoCloseable {
 
   /** Gives an engine what it would pull from Docker Hub, with a Traefik that trusts Pebble. */
   void provideImages(DockerCli engine) {
-    IMAGES.forEach(image -> StandIns.load(engine, image));
+    IMAGES.forEach((image, recipe) -> StandIns.load(engine, image, StandIns.assemble(recipe)));
     String container = engine.ok("create", "traefik:v3").strip();
     engine.ok("cp", home + "/pebble.crt", container + ":/etc/pebble.crt");
     engine.ok("commit", "-c", "ENV SSL_CERT_FILE=/etc/pebble.crt", container, "traefik:v3");
     engine.ok("rm", container);
+  }
+
+  /** Starts a mirror of Docker Hub with those images, and then stops this host's engine. */
+  void serveImages() {
+    run("""
+        cd
+        echo '{version: 0.1, storage: {filesystem: {rootdirectory: %s}}, http: {addr: ":%d"}}' >registry.yaml
+        setsid -f docker-registry serve registry.yaml >registry.log 2>&1 </dev/null
+        """
+            .formatted(home.resolve("registry"), REGISTRY_PORT))
+        .orThrow();
+    provideImages(host.docker());
+    for (String image : IMAGES.keySet()) {
+      String name = "127.0.0.1:" + REGISTRY_PORT + "/library/" + image;
+      host.docker().ok("tag", image, name);
+      host.docker().ok("push", name);
+    }
+    host.stopEngine();
+  }
+
+  String registry() {
+    return host.address() + ":" + REGISTRY_PORT;
+  }
+
+  /** Starts an SFTP server, gives the example the secrets for it, and returns a repository there. */
+  String serveSftp() {
+    run("""
+        openssl rand -hex 16 >backup-password
+        ssh-keygen -q -t ed25519 -N '' -f backup-ssh-key
+        ssh-keygen -q -t ed25519 -N '' -f ~/server-key
+        echo "%s $(cat ~/server-key.pub)" >backup-known-hosts
+        mkdir -p /run/sshd
+        /usr/sbin/sshd -f /dev/null -h ~/server-key -o StrictModes=no -o 'Subsystem=sftp internal-sftp' \\
+          -o ForceCommand=internal-sftp -o "AuthorizedKeysFile=$PWD/backup-ssh-key.pub"
+        """
+            .formatted(host.address()))
+        .orThrow();
+    return "sftp:root@" + host.address() + ":" + home.resolve("backups");
+  }
+
+  /** Returns the file with Pebble's root certificate. */
+  Path rootCertificate() {
+    return home.resolve("root.crt");
+  }
+
+  /** Adds the key of the SSH server at an address to those that the laptop knows. */
+  void trustHostKey(String address) {
+    await().until(() -> run("ssh-keyscan -t ed25519 " + address + " | grep . >>~/known").exit() == 0);
+  }
+
+  /** Runs a command that must succeed, prints it with its output, and returns that. */
+  String type(String command) {
+    System.out.printf("%tT $ %s%n", LocalTime.now(ZoneOffset.UTC), command);
+    Ran ran = run(command);
+    System.out.println(ran.err() + ran.out());
+    return ran.orThrow();
   }
 
   /** Returns how many certificates have been ordered. */
@@ -102,7 +164,7 @@ final class Laptop implements AutoCloseable {
   Ran run(String script) {
     ProcessBuilder shell = host.inside(List.of("sh", "-ec", "cd ~/example/notes\n" + script));
     Map<String, String> variables = shell.environment();
-    variables.keySet().removeIf(name -> name.matches("DOCKER_.*|SKEP_HOST|(?i).*_proxy"));
+    variables.keySet().removeIf(name -> name.matches("DOCKER_.*|SKEP_HOST|XDG_CONFIG_HOME|(?i).*_proxy"));
     variables.put("HOME", home.toString());
     variables.put(
         "PATH", home + "/bin:" + Path.of("").toAbsolutePath() + ":" + ComposeTools.path());

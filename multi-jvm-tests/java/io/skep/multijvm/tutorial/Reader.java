@@ -1,5 +1,6 @@
 package io.skep.multijvm.tutorial;
 
+import java.time.Duration;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,16 +18,18 @@ import java.util.regex.Pattern;
 final class Reader {
   static final List<String> HOSTS = List.of("host1", "host2", "host3");
 
-  private static final Pattern TOKEN = Pattern.compile("SWMTKN-\\S+");
-
   private final Lan lan;
-  private final BiFunction<String, String, Ran> shell;
-  private String token = "";
+  private final Laptop laptop;
+  private final boolean clones;
 
-  /** The shell takes the name of a host and a script. */
-  Reader(Lan lan, BiFunction<String, String, Ran> shell) {
+  /** What the commands so far have changed in the reader's shell. */
+  private String shellState = "";
+
+  /** With {@code clones}, the reader builds a clone of this checkout, and else uses its build. */
+  Reader(Lan lan, Laptop laptop, boolean clones) {
     this.lan = lan;
-    this.shell = shell;
+    this.laptop = laptop;
+    this.clones = clones;
   }
 
   static List<Command> tutorial() throws IOException {
@@ -35,29 +38,38 @@ final class Reader {
 
   /** Runs the command, and fails unless it succeeds and prints what the page shows. */
   void follow(Command command) {
-    for (String host : command.host().equals(Command.ALL) ? HOSTS : List.of(command.host())) {
-      System.out.println(host + "$ " + command.script());
-      if (command.onlyReads()) {
-        await().untilAsserted(() -> run(host, command));
-      } else {
-        run(host, command);
-      }
+    System.out.println(command.host() + "$ " + command.script());
+    long start = System.nanoTime();
+    if (command.script().startsWith("git clone")) {
+      cloneRepository(command.script());
+    } else if (command.onlyReads()) {
+      await().untilAsserted(() -> run(command));
+    } else {
+      run(command);
+    }
+    System.out.println("took " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
+  }
+
+  private void cloneRepository(String script) {
+    if (clones) {
+      laptop.run("cd; " + script.replace("REPOSITORY", Path.of("").toAbsolutePath().toString())).orThrow();
+      shellState = "cd; unset SKEP_NO_BUILD; " + script.substring(script.indexOf("PATH=")) + "\n";
     }
   }
 
-  private void run(String host, Command command) {
-    String script = command.script().replace("SWMTKN-1-...", token);
+  private void run(Command command) {
+    String script = command.script();
     for (int i = 0; i < HOSTS.size(); i++) {
       script = script.replace("10.0.0." + (i + 1), lan.address(HOSTS.get(i)));
     }
-    Ran ran = shell.apply(host, "exec 2>&1\n" + script);
-    if (ran.out().contains("will continue in the background")) {
-      // On a busy machine, a join may take longer than the client waits.
-      String state = "docker info -f '{{.Swarm.LocalNodeState}}'";
-      await().until(() -> shell.apply(host, state).out().strip().equals("active"));
-      return;
+    String output =
+        laptop
+            .run("exec 2>&1\n" + shellState + script)
+            .orThrow()
+            .replaceAll("Pebble Intermediate CA \\w+", "Let's Encrypt");
+    if (script.startsWith("export ")) {
+      shellState += script.substring(0, script.indexOf(';')) + "\n";
     }
-    String output = ran.orThrow();
     for (int i = 0; i < HOSTS.size(); i++) {
       output = output.replace(lan.address(HOSTS.get(i)), "10.0.0." + (i + 1));
     }
@@ -67,9 +79,5 @@ final class Reader {
             command.script(), output, String.join("\n", command.shown()))
         .isTrue();
     System.out.print(output);
-    Matcher printed = TOKEN.matcher(output);
-    if (printed.find()) {
-      token = printed.group();
-    }
   }
 }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * From a laptop, the example application goes from its source to HTTPS on three hosts that reach no
- * registry. Its certificate and its rows survive releases, drains and the leader's death.
+ * registry. Its certificate and its rows survive releases, drains, the leader's death and the loss
+ * of the proxy's host. {@link TryTutorial} and {@link TryUpkeep} have the hosts with systemd.
  */
 @EngineTest
 @Tag("exhaustive")
@@ -70,12 +71,12 @@ final class SourceToHttpsTest {
         deployAndUndo(laptop);
         String certificate = certificate(laptop);
         moveTheDatabase(lan, laptop);
-        updateAndDrainTheProxy(laptop);
+        moveAndLoseTheProxy(lan, laptop);
         assertThat(certificate(laptop)).isEqualTo(certificate);
-        assertThat(laptop.orders()).isOne();
+        assertThat(laptop.orders()).as("one for each domain").isEqualTo(2);
       } catch (AssertionError | RuntimeException e) {
-        System.out.println(laptop.run("docker stack ps --no-trunc notes; tail -n 20 ~/pebble.log"));
-        System.out.println(laptop.run("timeout 20 docker service logs -n 30 notes_proxy"));
+        System.out.println(laptop.run("skep health --services; tail -n 20 ~/pebble.log"));
+        System.out.println(laptop.run("timeout 20 skep logs -n 30 https"));
         daemons.forEach((name, daemon) -> System.out.println(name + ":\n" + daemon.log()));
         throw e;
       } finally {
@@ -98,7 +99,7 @@ final class SourceToHttpsTest {
             .formatted(first.folder(), Path.of("skep").toAbsolutePath(), daemon("host1").uri());
     Ran.of(first.inside(List.of("sh", "-ec", context + SSHD))).orThrow();
     type(laptop, "docker context create prod --docker host=ssh://root@" + first.address());
-    type(laptop, "docker context use prod");
+    type(laptop, "docker context use prod; skep data policy --yes never");
   }
 
   private void start(Lan lan, String name) {
@@ -113,12 +114,9 @@ final class SourceToHttpsTest {
   }
 
   private void deployAndUndo(Laptop laptop) {
-    type(
-        laptop,
-        "printf '%s\\n' DOMAIN="
-            + Laptop.DOMAIN
-            + " ACME_EMAIL=you@example.com"
-            + " COMPOSE_FILE=compose.yaml:../https/compose.yaml >.env");
+    type(laptop, "echo DOMAIN=" + Laptop.DOMAIN + " >.env");
+    assertThat(laptop.run(DEPLOY).err()).contains("the swarm has no proxy");
+    type(laptop, "skep setup --yes --email you@example.com");
     type(laptop, DEPLOY);
     awaitPage(laptop);
     assertTitle(laptop, "My notes");
@@ -126,12 +124,35 @@ final class SourceToHttpsTest {
     assertThat(type(laptop, "curl -s -o /dev/null -w '%{redirect_url}' http://" + Laptop.DOMAIN))
         .isEqualTo(PAGE + "/");
 
+    assertThat(type(laptop, "skep why notes_web"))
+        .contains(PAGE + "  certificate from Pebble", "does not trust its issuer");
+    assertThat(laptop.run("skep deploy --build --yes other 2>&1").out())
+        .contains("domain " + Laptop.DOMAIN + " is already in use by service notes_web");
+    serveAComposeFile(laptop);
+
     type(laptop, "sed -i 's/My notes/Our notes/' notes.py");
     type(laptop, DEPLOY);
     assertTitle(laptop, "Our notes");
 
     type(laptop, "skep undo --yes --stack notes");
     assertTitle(laptop, "My notes");
+  }
+
+  /** A service with Compose's rules has other names and addresses than one of a stack file. */
+  private static void serveAComposeFile(Laptop laptop) {
+    String file =
+        """
+        services:
+          web:
+            image: busybox:1.37
+            command: sh -c 'echo plain >/tmp/index.html; exec httpd -f -h /tmp'
+            init: true
+            restart: unless-stopped
+            x-skep-https: [plain.example.com:80]
+        """;
+    type(laptop, "skep deploy --yes -c - plain <<'END'\n" + file + "END");
+    String page = "curl -fsS -m 5 --connect-to plain.example.com:443:" + Laptop.DOMAIN + ":443 https://plain.example.com";
+    await().untilAsserted(() -> assertThat(laptop.run(page).orThrow()).startsWith("plain"));
   }
 
   private void moveTheDatabase(Lan lan, Laptop laptop) throws IOException, InterruptedException {
@@ -181,34 +202,21 @@ final class SourceToHttpsTest {
     }
   }
 
-  private void updateAndDrainTheProxy(Laptop laptop) {
-    type(laptop, "docker service update --quiet --force notes_proxy");
+  private void moveAndLoseTheProxy(Lan lan, Laptop laptop) {
+    type(laptop, "skep restart --yes https_proxy");
     awaitPage(laptop);
 
-    // Without its data, the proxy waits for its node.
-    String home = nodesOf("notes_proxy").getFirst();
-    type(laptop, "skep drain " + home);
-    await()
-        .until(
-            () ->
-                swarm()
-                    .ok("service", "ps", "--no-trunc", "notes_proxy")
-                    .contains("waiting for " + home));
-    type(laptop, "docker node update --availability active " + home);
-    await().until(() -> nodesOf("notes_proxy").equals(List.of(home)));
-    awaitPage(laptop);
-
-    type(laptop, "skep drain --move-data --yes " + home);
-    awaitPage(laptop);
-    assertThat(nodesOf("notes_proxy")).hasSize(1).doesNotContain(home);
+    // The domain leads to host3, and the context to host1.
+    type(laptop, "docker service update --quiet --constraint-add node.hostname==host2 https_proxy");
+    type(laptop, "docker service update --quiet --constraint-rm node.hostname==host2 https_proxy");
+    assertThat(nodesOf("https_proxy")).containsExactly("host2");
+    lan.isolate("host2");
+    await().until(() -> !nodesOf("https_proxy").isEmpty() && !nodesOf("https_proxy").contains("host2"));
+    await().untilAsserted(() -> laptop.run("curl -fsS -m 5 " + PAGE + "/health").orThrow());
   }
 
-  /** Runs a command that must succeed, and returns its output. */
   private static String type(Laptop laptop, String command) {
-    Ran ran = laptop.run(command);
-    System.out.printf(
-        "%tT $ %s%n%s%s%n", LocalTime.now(ZoneOffset.UTC), command, ran.err(), ran.out());
-    return ran.orThrow();
+    return laptop.type(command);
   }
 
   private static void awaitPage(Laptop laptop) {
@@ -222,7 +230,7 @@ final class SourceToHttpsTest {
   }
 
   private static String certificate(Laptop laptop) {
-    String shown = laptop.run("curl -fsS -o /dev/null -w '%{certs}' " + PAGE).orThrow();
+    String shown = laptop.run("curl -fsS -o /dev/null -w '%{certs}' " + PAGE + "/health").orThrow();
     assertThat(shown).contains("BEGIN CERTIFICATE");
     return shown;
   }
@@ -251,7 +259,7 @@ final class SourceToHttpsTest {
 
   private List<String> nodesOf(String service) {
     return swarm()
-        .lines("service", "ps", "--format", "{{.Node}} {{.CurrentState}}", service)
+        .lines("service", "ps", "-f", "desired-state=running", "--format", "{{.Node}} {{.CurrentState}}", service)
         .stream()
         .filter(line -> line.contains(" Running"))
         .map(line -> line.substring(0, line.indexOf(' ')))

@@ -1,5 +1,9 @@
 package io.skep.multijvm.tutorial;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Files;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,10 +12,17 @@ import org.junit.jupiter.api.Test;
 /** How the tutorial is read. {@link TryTutorial} runs its commands. */
 final class TutorialTest {
   @Test
-  void eachCommandNamesAMachine() throws IOException {
+  void eachCommandRunsOnTheLaptop() throws IOException {
     assertThat(Reader.tutorial())
         .extracting(Command::host)
-        .containsOnly("all", "host1", "host2", "host3", Laptop.NAME);
+        .containsOnly(Laptop.NAME);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"docs/tutorial.md, compose.yaml", "docs/backup.md, backup.yaml"})
+  void thePagesShowTheFilesThatAreTested(Path page, String file) throws IOException {
+    assertThat(Files.readString(page))
+        .contains(Files.readString(Path.of("deploy/example/notes", file)));
   }
 
   @Test

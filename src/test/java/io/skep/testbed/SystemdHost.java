@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A simulated machine on a {@link Lan} that boots a whole system with systemd and a Docker Engine.
+ * A simulated machine on a {@link Lan} that boots a whole system with systemd.
  * Like an {@link EngineHost}, it ends with this JVM at the latest.
  */
 public final class SystemdHost implements Machine, AutoCloseable {
@@ -21,7 +21,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
   private final String name;
   private final Path folder;
   private final Process keeper;
-  private long init;
+  private volatile long init;
 
   private SystemdHost(String name, Path folder, Process keeper, long init) {
     this.name = name;
@@ -37,6 +37,30 @@ public final class SystemdHost implements Machine, AutoCloseable {
 
   /** The same with a directory that the host sees under the same path, unless that is empty. */
   public static SystemdHost boot(String name, Lan lan, Path system, String shared) {
+    SystemdHost host = start(name, lan, system, shared);
+    host.awaitEngine();
+    return host;
+  }
+
+  /** Boots a system that need not have an engine, and boots it again whenever it has shut down. */
+  public static SystemdHost bootBare(String name, Lan lan, Path system) {
+    SystemdHost host = start(name, lan, system, "");
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              while (host.keeper.isAlive()) {
+                ProcessHandle.of(host.init).ifPresent(it -> it.onExit().join());
+                try {
+                  host.bootAgain(lan);
+                } catch (IOException closed) {
+                  return;
+                }
+              }
+            });
+    return host;
+  }
+
+  private static SystemdHost start(String name, Lan lan, Path system, String shared) {
     try {
       Path folder = Files.createTempDirectory("skep-" + name + "-");
       EngineHost.unpack("systemd-host.sh", folder);
@@ -59,8 +83,7 @@ public final class SystemdHost implements Machine, AutoCloseable {
       try {
         long init = await().until(() -> systemd(keeper), Optional::isPresent).orElseThrow().pid();
         SystemdHost host = new SystemdHost(name, folder, keeper, init);
-        lan.plug(name, init);
-        host.awaitEngine();
+        host.connect(lan);
         return host;
       } catch (ConditionTimeoutException e) {
         throw new IllegalStateException(name + " did not boot:\n" + Files.readString(console), e);
@@ -73,13 +96,24 @@ public final class SystemdHost implements Machine, AutoCloseable {
   /** Shuts the system down, boots it again, and waits until it has started its services. */
   public void reboot(Lan lan) throws IOException {
     run("systemctl poweroff");
+    bootAgain(lan);
+    awaitEngine();
+  }
+
+  private void bootAgain(Lan lan) throws IOException {
     await("the shutdown").until(() -> keeper.children().findAny().isEmpty());
-    lan.unplug(name);
     keeper.getOutputStream().write('\n');
     keeper.getOutputStream().flush();
+    lan.unplug(name);
     init = await().until(() -> systemd(keeper), Optional::isPresent).orElseThrow().pid();
+    connect(lan);
+  }
+
+  private void connect(Lan lan) {
     lan.plug(name, init);
-    awaitEngine();
+    await().until(() -> run("systemctl is-active basic.target").exit() == 0);
+    // With control groups of version 1, systemd-nspawn gives no engine the right to make its own.
+    run("findmnt -nlt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw").orThrow();
   }
 
   private static Optional<ProcessHandle> systemd(Process keeper) {
@@ -92,8 +126,6 @@ public final class SystemdHost implements Machine, AutoCloseable {
 
   private void awaitEngine() {
     await().until(() -> run("docker version").exit() == 0);
-    // With control groups of version 1, systemd-nspawn gives no engine the right to make its own.
-    run("findmnt -nlt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw").orThrow();
   }
 
   @Override

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.hosts.ListedNode;
+import io.skep.membership.hosts.ListedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,14 +1,12 @@
 package io.skep.cli.hosts;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.hosts.HostFacts;
+import io.skep.membership.hosts.HostFacts;
 import io.skep.model.Release;
 import io.skep.model.display.PlainText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +23,6 @@ import picocli.CommandLine.Option;
 public final class PackageOptions {
   private static final String ON_HOST = "/var/lib/skep-setup/skep.deb";
   private static final int MAX_KEY_BYTES = 1 << 20;
-  private static final int DOWNLOAD_TIMEOUT_MILLIS = 30_000;
 
   @Option(
       names = "--package",
@@ -49,7 +46,7 @@ public final class PackageOptions {
 
   private final Map<String, PackageFile> files = new ConcurrentHashMap<>();
   private final Optional<Checkout> checkout = Checkout.ofLauncher();
-  private String key = "";
+  private byte[] key = {};
 
   /**
    * A package that a host can install without further downloads.
@@ -95,7 +92,7 @@ public final class PackageOptions {
       }
     }
     if (!source.isEmpty()) {
-      key = Base64.getEncoder().encodeToString(readKey());
+      key = readKey();
     }
   }
 
@@ -111,19 +108,15 @@ public final class PackageOptions {
       throw new CommandFailed(
           "--apt-source: " + source + " (expected: https, or the repository's key by --apt-key)");
     }
-    String url = source.replaceFirst("/*$", "/skep.gpg");
-    try (InputStream in = file == null ? download(url) : Files.newInputStream(file)) {
-      return in.readNBytes(MAX_KEY_BYTES);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new CommandFailed("cannot read the key " + (file == null ? url : file) + ": " + e);
+    try (InputStream in = file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
+      byte[] content = in.readNBytes(MAX_KEY_BYTES);
+      if (file != null && content.length == 0) {
+        throw new CommandFailed("--apt-key: " + file + " is empty");
+      }
+      return content;
+    } catch (IOException e) {
+      throw new CommandFailed("--apt-key: cannot read " + file + ": " + CommandFailed.reason(e));
     }
-  }
-
-  private static InputStream download(String url) throws IOException {
-    URLConnection connection = URI.create(url).toURL().openConnection();
-    connection.setConnectTimeout(DOWNLOAD_TIMEOUT_MILLIS);
-    connection.setReadTimeout(DOWNLOAD_TIMEOUT_MILLIS);
-    return connection.getInputStream();
   }
 
   private boolean builds() {
@@ -185,7 +178,7 @@ public final class PackageOptions {
       if (!source.isEmpty()) {
         host.install(
             "add_source " + RemoteHost.quoted(source),
-            new ByteArrayInputStream(Base64.getDecoder().decode(key)));
+            new ByteArrayInputStream(key));
       }
       return new Prepared(
           "skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");

@@ -10,7 +10,7 @@ import io.skep.cli.client.Endpoint;
 import io.skep.cli.output.Terminal;
 import io.skep.cli.tunnel.RootShell;
 import io.skep.cli.tunnel.SshAddress;
-import io.skep.hosts.HostFacts;
+import io.skep.membership.hosts.HostFacts;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;

@@ -11,8 +11,8 @@ import io.skep.cli.client.SwarmContext;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.cli.tunnel.SshAddress;
-import io.skep.hosts.IpAddress;
-import io.skep.hosts.SetupPlan;
+import io.skep.membership.hosts.IpAddress;
+import io.skep.membership.hosts.SetupPlan;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
@@ -72,6 +72,12 @@ public final class SetupCommand implements Callable<Integer> {
           "the network in which the hosts reach each other (default: a private one if they share one)")
   String subnet = "";
 
+  @Option(
+      names = "--remove",
+      paramLabel = "NODE",
+      description = "remove this node, which is lost for good, and fill its place as a manager")
+  List<String> lost = new ArrayList<>();
+
   @Override
   public Integer call() {
     List<SshAddress> named = named();
@@ -80,7 +86,7 @@ public final class SetupCommand implements Callable<Integer> {
     try (ProxyStack proxy = email == null ? null : new ProxyStack(email)) {
       Optional<SwarmContext> known = ContextChoice.existing(options, config, named);
       if (named.isEmpty() && known.isEmpty()) {
-        if (proxy == null) {
+        if (proxy == null || !lost.isEmpty()) {
           throw new CommandFailed(
               "no host is named (expected: USER@HOST..., or --email for the proxy alone)");
         }
@@ -172,6 +178,7 @@ public final class SetupCommand implements Callable<Integer> {
                 survey.facts(),
                 Objects.requireNonNullElse(managers, 0),
                 subnet,
+                lost,
                 proxy != null || services.findValuesAsText("PublishedPort").contains("443"));
     survey.probe(request.get().addresses(survey.swarm()));
     SetupPlan plan = SetupPlan.of(request.get(), survey.swarm());

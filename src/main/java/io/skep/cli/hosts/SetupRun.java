@@ -7,12 +7,12 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerConfig;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.output.Table;
-import io.skep.hosts.HostFacts;
-import io.skep.hosts.IpAddress;
-import io.skep.hosts.ListedNode;
-import io.skep.hosts.SetupPlan;
-import io.skep.hosts.SetupPlan.Entry;
-import io.skep.hosts.SetupPlan.Step;
+import io.skep.membership.hosts.HostFacts;
+import io.skep.membership.hosts.IpAddress;
+import io.skep.membership.hosts.ListedNode;
+import io.skep.membership.hosts.SetupPlan;
+import io.skep.membership.hosts.SetupPlan.Entry;
+import io.skep.membership.hosts.SetupPlan.Step;
 import io.skep.model.Feature;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -72,9 +72,7 @@ final class SetupRun {
         .forEach(step -> members.put(survey.host(step.host()), step.host().get(HostFacts.NODE)));
     Managers managers = survey.managers().orElseGet(this::create);
     saveContext(managers);
-    plan.steps().stream()
-        .flatMap(step -> Stream.ofNullable(step.replaces()))
-        .forEach(managers::remove);
+    plan.removals().forEach(managers::remove);
     JsonNode tokens = managers.get("/swarm").path("JoinTokens");
     List<String> addresses =
         managers.get("/nodes").findValues("ManagerStatus").stream()

@@ -1,14 +1,15 @@
 package io.skep.cli.hosts;
 
+import io.skep.membership.hosts.SetupPlan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.tunnel.SshAddress;
-import io.skep.hosts.AddressChoice;
-import io.skep.hosts.HostFacts;
-import io.skep.hosts.IpAddress;
-import io.skep.hosts.ListedNode;
-import io.skep.hosts.SetupPlan.Swarm;
+import io.skep.membership.hosts.AddressChoice;
+import io.skep.membership.hosts.HostFacts;
+import io.skep.membership.hosts.IpAddress;
+import io.skep.membership.hosts.ListedNode;
+import io.skep.membership.hosts.SetupPlan.Swarm;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -106,7 +107,7 @@ final class SetupSurvey implements AutoCloseable {
         cluster.at("/Spec/Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
         List<ListedNode> nodes =
             host.ask(api -> api.get("/nodes")).valueStream().map(ListedNode::of).toList();
-        swarm = new Swarm(cluster.path("ID").asText(), labels, nodes);
+        swarm = new Swarm(cluster.path("ID").asText(), labels, nodes, data(host));
         managers = new Managers(List.of(host));
         return;
       } catch (CommandFailed failure) {
@@ -138,6 +139,29 @@ final class SetupSurvey implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** A manager before 0.5.0 does not say where the data are. */
+  private static List<SetupPlan.SlotData> data(RemoteHost manager) {
+    List<SetupPlan.SlotData> slots = new ArrayList<>();
+    try {
+      for (JsonNode volume : manager.ask(api -> api.get("/skep/v1/data")).path("volumes")) {
+        volume
+            .path("users")
+            .valueStream()
+            .filter(user -> user.path("exists").asBoolean() && user.path("slot").asLong() > 0)
+            .forEach(
+                user ->
+                    slots.add(
+                        new SetupPlan.SlotData(
+                            user.path("name").asText(), volume.at("/node/id").asText(), volume.path("policy").asText())));
+      }
+    } catch (CommandFailed failure) {
+      if (failure.status() != 404) {
+        throw failure;
+      }
+    }
+    return slots.stream().distinct().toList();
   }
 
   HostFacts facts(RemoteHost host) {

@@ -1,8 +1,8 @@
 package io.skep.cli.hosts;
 
 import io.skep.cli.output.Table;
-import io.skep.hosts.SetupPlan;
-import io.skep.hosts.SetupPlan.Step;
+import io.skep.membership.hosts.SetupPlan;
+import io.skep.membership.hosts.SetupPlan.Step;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +23,7 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
                 table.add(
                     step.host().login(), step.host().hostname(), step.address(), steps(step)));
     table.print(out);
+    plan.removals().forEach(node -> out.println("The node " + node.name() + " is down, and is removed."));
     plan.promotions().forEach(node -> out.println(node.name() + " becomes a manager."));
     if (isNew) {
       out.println(
@@ -52,8 +53,6 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
         steps.add("install " + packages.describe(step.host()));
       }
     }
-    Optional.ofNullable(step.replaces())
-        .ifPresent(node -> steps.add("remove the lost node " + node.name()));
     steps.add(
         switch (step.entry()) {
           case CREATES -> "create the swarm";

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.files.AtomicFile;
-import io.skep.hosts.HostFacts;
+import io.skep.membership.hosts.HostFacts;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;

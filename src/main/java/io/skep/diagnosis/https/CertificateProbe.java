@@ -1,5 +1,6 @@
 package io.skep.diagnosis.https;
 
+import io.skep.protocol.web.HostTrust;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -108,12 +109,9 @@ public final class CertificateProbe {
     return PlainText.shortened(PlainText.line(name), MAX_ISSUER_LENGTH);
   }
 
-  private static boolean isTrusted(ChainRecorder recorder) throws GeneralSecurityException {
-    TrustManagerFactory roots =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    roots.init((KeyStore) null);
+  private static boolean isTrusted(ChainRecorder recorder) {
     try {
-      ((X509TrustManager) roots.getTrustManagers()[0])
+      HostTrust.shared()
           .checkServerTrusted(recorder.chain.toArray(X509Certificate[]::new), recorder.keyExchange);
       return true;
     } catch (CertificateException untrusted) {

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Prints what io.skep.hosts.HostFacts reads, as lines of a name and a value. Changes nothing.
+# Prints what io.skep.membership.hosts.HostFacts reads, as lines of a name and a value. Changes nothing.
 fact() { printf '%s %s\n' "$1" "$2"; }
 has() { command -v "$1" >/dev/null 2>&1; }
 engine() { timeout 20 docker --host unix:///var/run/docker.sock "$@" 2>/dev/null; }

@@ -40,14 +40,15 @@ receive_file() {
   has_file "$1" || { echo "the package has arrived damaged, or the disk is full" >&2 && return 1; }
 }
 
-# add_source URL: the input is the key of the repository.
+# add_source URL: the input is the key of the repository; without one, it is URL/skep.gpg.
 add_source() {
   mkdir -p /etc/apt/keyrings
   cat >$work/key
+  case $1 in https:*) [ -s /etc/ssl/certs/ca-certificates.crt ] || { update_lists && apt_install ca-certificates; } ;; esac
+  [ -s $work/key ] || { rm $work/key && logged /usr/lib/apt/apt-helper download-file "${1%/}/skep.gpg" $work/key; }
   key=/etc/apt/keyrings/skep.gpg
   ! grep -q 'BEGIN PGP' $work/key || key=/etc/apt/keyrings/skep.asc
   install -m 644 $work/key $key
-  case $1 in https:*) [ -s /etc/ssl/certs/ca-certificates.crt ] || { update_lists && apt_install ca-certificates; } ;; esac
   echo "deb [signed-by=$key] $1 stable main" >/etc/apt/sources.list.d/skep.list
   logged apt-get update -q --error-on=any -o Dir::Etc::SourceParts=/dev/null \
     -o Dir::Etc::SourceList=/etc/apt/sources.list.d/skep.list -o APT::Get::List-Cleanup=0 ||

@@ -1,5 +1,6 @@
-package io.skep.hosts;
+package io.skep.membership.hosts;
 
+import io.skep.model.display.PlainText;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.NetworkSpec;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * so a run that was interrupted gets a plan for the rest.
  *
  * @param steps one for each host, in the order of the joins
+ * @param removals the nodes that are lost, and are removed first
  * @param promotions the workers of the swarm that become managers
  * @param encrypts whether the swarm's networks are encrypted by default
  * @param refusals why nothing may be changed; none if the plan can be carried out
  */
 public record SetupPlan(
     List<Step> steps,
+    List<ListedNode> removals,
     List<ListedNode> promotions,
     boolean encrypts,
     List<String> notes,
@@ -40,15 +43,15 @@ public record SetupPlan(
     IS_MEMBER
   }
 
-  /**
-   * The work on one host.
-   *
-   * @param replaces the node that is down and had this host's address, and is removed first
-   */
-  public record Step(HostFacts host, String address, Entry entry, @Nullable ListedNode replaces) {}
+  /** The work on one host. */
+  public record Step(HostFacts host, String address, Entry entry) {}
+
+  /** A slot with its data on a node, and its value of {@link DataPolicy#LABEL}. */
+  public record SlotData(String slot, String node, String policy) {}
 
   /** A swarm that exists, with the labels of its spec. */
-  public record Swarm(String id, Map<String, String> labels, List<ListedNode> nodes) {
+  public record Swarm(
+      String id, Map<String, String> labels, List<ListedNode> nodes, List<SlotData> data) {
     /** Whether {@code skep setup} has created it. Any other keeps its roles and its defaults. */
     public boolean isOwn() {
       return labels.containsKey(LABEL);
@@ -72,8 +75,10 @@ public record SetupPlan(
    *
    * @param managers how many the swarm should have; 0 for the usual number
    * @param subnet that of the hosts' addresses; empty to have them chosen
+   * @param lost the names or IDs of the nodes to remove
    */
-  public record Request(List<HostFacts> hosts, int managers, String subnet, boolean wantsProxy) {
+  public record Request(
+      List<HostFacts> hosts, int managers, String subnet, List<String> lost, boolean wantsProxy) {
     /** Returns the hosts that are not nodes of the swarm yet. */
     public List<HostFacts> newcomers(@Nullable Swarm swarm) {
       return hosts.stream()
@@ -107,25 +112,48 @@ public record SetupPlan(
     List<String> notes = new ArrayList<>();
     List<String> refusals = new ArrayList<>(conflicts(request.hosts()));
     List<ListedNode> staying = new ArrayList<>(swarm == null ? List.of() : swarm.nodes());
+    List<ListedNode> removals = new ArrayList<>();
+    for (String name : request.lost()) {
+      List<ListedNode> called =
+          staying.stream().filter(it -> it.name().equals(name) || it.id().equals(name)).toList();
+      if (called.isEmpty()) {
+        notes.add("The swarm has no node " + PlainText.quoted(name) + " to remove.");
+      } else if (called.stream().noneMatch(ListedNode::isDown)) {
+        refusals.add("--remove: " + name + " (expected: a node that is down; see skep drain for others)");
+      }
+      called.stream().filter(ListedNode::isDown).forEach(removals::add);
+      staying.removeAll(removals);
+    }
     List<Step> members = new ArrayList<>();
     List<Step> joins = new ArrayList<>();
     AddressChoice addresses = request.addresses(swarm);
     for (HostFacts host : request.hosts()) {
       ListedNode node = swarm == null ? null : swarm.node(host.get(HostFacts.NODE)).orElse(null);
       if (node != null) {
-        members.add(new Step(host, node.address(), Entry.IS_MEMBER, null));
+        members.add(new Step(host, node.address(), Entry.IS_MEMBER));
         continue;
       }
       String address = addresses.of(host).map(IpAddress::text).orElse("");
       obstacles(host, address, request, staying)
           .forEach(fault -> refusals.add(host.login() + ": " + fault));
-      ListedNode lost =
-          staying.stream()
-              .filter(each -> each.isDown() && each.address().equals(address))
-              .findFirst()
-              .orElse(null);
-      staying.remove(lost);
-      joins.add(new Step(host, address, Entry.JOINS_AS_WORKER, lost));
+      // A host that was installed anew takes the place of its former node.
+      staying.stream().filter(it -> it.isDown() && it.address().equals(address)).forEach(removals::add);
+      staying.removeAll(removals);
+      joins.add(new Step(host, address, Entry.JOINS_AS_WORKER));
+    }
+    for (ListedNode node : removals) {
+      Stream.ofNullable(swarm)
+          .flatMap(it -> it.data().stream())
+          .filter(it -> it.node().equals(node.id()) && !it.policy().equals("freely"))
+          .forEach(
+              it -> {
+                String fact = "%s has its data on %s, and ".formatted(it.slot(), node.name());
+                if (it.policy().equals("never")) {
+                  notes.add(fact + "keeps waiting until you restore them.");
+                } else {
+                  refusals.add(fact + "would start empty; first restore them, or run skep data policy never");
+                }
+              });
     }
     if (joins.stream().map(Step::address).filter(it -> !it.isEmpty()).distinct().count()
         < joins.stream().filter(step -> !step.address().isEmpty()).count()) {
@@ -133,11 +161,11 @@ public record SetupPlan(
           "two hosts have the same address; choose a network that they share with --subnet");
     }
 
-    int missing = missingManagers(request, swarm, staying, joins, refusals);
+    int missing = missingManagers(request, swarm, staying, joins.size(), refusals);
     for (int i = 0; i < joins.size() && missing > 0; i++, missing--) {
       Step step = joins.get(i);
       Entry entry = swarm == null && i == 0 ? Entry.CREATES : Entry.JOINS_AS_MANAGER;
-      joins.set(i, new Step(step.host(), step.address(), entry, step.replaces()));
+      joins.set(i, new Step(step.host(), step.address(), entry));
     }
     List<ListedNode> promotions =
         staying.stream().filter(node -> !node.isManager() && node.isUp()).limit(missing).toList();
@@ -146,8 +174,7 @@ public record SetupPlan(
         .forEach(
             node ->
                 notes.add(
-                    ("The manager %s is down. If it is lost for good, run docker node demote %1$s and"
-                            + " docker node rm %1$s, and then this command, which fills its place.")
+                    "The manager %s is down. If it is lost for good, add --remove %1$s, which fills its place."
                         .formatted(node.name())));
 
     boolean isPublic =
@@ -165,6 +192,7 @@ public record SetupPlan(
     }
     return new SetupPlan(
         Stream.concat(members.stream(), joins.stream()).toList(),
+        removals,
         promotions,
         encrypts,
         notes,
@@ -173,30 +201,24 @@ public record SetupPlan(
 
   /**
    * A swarm gets three managers once it has three nodes, as two are no safer than one. A swarm that
-   * was made by hand only gets a manager back for each that a host replaces.
+   * was made by hand only gets a manager back for each that is removed.
    */
   private static int missingManagers(
       Request request,
       @Nullable Swarm swarm,
       List<ListedNode> staying,
-      List<Step> joins,
+      int joins,
       List<String> refusals) {
     int present = (int) staying.stream().filter(ListedNode::isManager).count();
     int possible =
         present
-            + joins.size()
+            + joins
             + (int) staying.stream().filter(it -> !it.isManager() && it.isUp()).count();
-    int replaced =
-        (int)
-            joins.stream()
-                .flatMap(it -> Stream.ofNullable(it.replaces()))
-                .filter(ListedNode::isManager)
-                .count();
-    int usual = possible >= USUAL_MANAGERS ? USUAL_MANAGERS : 1;
+    int usual =
+        swarm == null || swarm.isOwn() ? (possible >= USUAL_MANAGERS ? USUAL_MANAGERS : 1) : 0;
+    int former = swarm == null ? 0 : (int) swarm.nodes().stream().filter(ListedNode::isManager).count();
     int wanted =
-        request.managers() > 0
-            ? request.managers()
-            : Math.max(present + replaced, swarm == null || swarm.isOwn() ? usual : 0);
+        request.managers() > 0 ? request.managers() : Math.max(usual, Math.min(former, possible));
     if (wanted > possible || wanted < present) {
       refusals.add(
           "--managers: %d (expected: %d to %d; docker node demote makes fewer)"

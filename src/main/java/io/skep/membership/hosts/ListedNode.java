@@ -1,4 +1,4 @@
-package io.skep.hosts;
+package io.skep.membership.hosts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.spec.node.Maintenance;

@@ -1,4 +1,4 @@
-package io.skep.hosts;
+package io.skep.membership.hosts;
 
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.Ipv4Block;

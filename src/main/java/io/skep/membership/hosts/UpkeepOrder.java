@@ -1,4 +1,4 @@
-package io.skep.hosts;
+package io.skep.membership.hosts;
 
 import java.util.Comparator;
 import java.util.List;

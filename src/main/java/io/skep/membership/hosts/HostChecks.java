@@ -1,4 +1,4 @@
-package io.skep.hosts;
+package io.skep.membership.hosts;
 
 import io.skep.model.display.Sizes;
 import java.util.ArrayList;

@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+debian
+change 'CMD ["sh"]'

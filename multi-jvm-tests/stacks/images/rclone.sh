@@ -1,0 +1,4 @@
+# shellcheck shell=bash
+conda_forge rclone 1
+debian
+change 'ENTRYPOINT ["rclone"]'
