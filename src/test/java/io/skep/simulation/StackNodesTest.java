@@ -100,6 +100,25 @@ final class StackNodesTest {
     assertThat(bench.hostsOf("web")).containsExactly("n3", "n3");
   }
 
+  @ParameterizedTest
+  @CsvSource({"stack", "compose"})
+  void aBackupJobIsNotTiedToTheNodeThatHasTheDataToday(String format) {
+    bench.format = format;
+    bench.stacks.deploy(bench.plan(db(VOLUME)));
+    bench.on(bench.hostsOf("db").getFirst()).has("s_data");
+    String job = "deploy: {mode: replicated-job, labels: {io.skep.backup: 'true'}}";
+
+    Draft draft =
+        bench.plan(db(VOLUME) + service("backup", VOLUME.replace("}", ", read_only: true}"), job));
+
+    assertThat(draft.problems()).isEmpty();
+    assertThat(draft.changes().services())
+        .filteredOn(step -> step.name().equals("s_backup"))
+        .singleElement()
+        .satisfies(step -> assertThat(step.toString()).doesNotContain(DataHosts.LABEL));
+    assertThat(draft.warnings()).noneMatch(it -> it.contains("stays on"));
+  }
+
   @Test
   void aStackThatIsDeployedAgainKeepsItsFurtherReplicasWithItsVolume() {
     String files = service("db", VOLUME, "deploy: {replicas: 2}");

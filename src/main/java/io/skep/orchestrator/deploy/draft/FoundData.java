@@ -3,6 +3,7 @@ package io.skep.orchestrator.deploy.draft;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.NodeId;
 import io.skep.model.inventory.Inventory;
+import io.skep.model.spec.BackupLabels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ record FoundData(NodeChecks plan, NodeFacts nodes) {
     for (ServiceStep step : steps) {
       if (step.action() == ServiceStep.Action.REMOVE
           || plan.spec(step).isGlobal()
+          || BackupLabels.isBackup(plan.spec(step)) // It follows the data by itself.
           || VolumeChecks.isFree(plan.spec(step))) {
         continue;
       }
