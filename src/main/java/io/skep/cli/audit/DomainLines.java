@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** The lines of {@code skep why} about the domains of a service or a stack. */
 final class DomainLines {
-  private static final Pattern SUBJECT = Pattern.compile("(service|stack) (\\S+).*");
+  private static final Pattern SUBJECT = Pattern.compile("(service|stack|deployment) (\\S+).*");
 
   private DomainLines() {}
 
@@ -22,10 +22,10 @@ final class DomainLines {
     if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.VARIABLE, "").isEmpty()) {
       return;
     }
+    String kind = subject.group(1).equals("service") ? "service" : "stack";
     JsonNode answer;
     try {
-      answer =
-          api.get("/skep/v1/domains?" + subject.group(1) + "=" + UrlText.encode(subject.group(2)));
+      answer = api.get("/skep/v1/domains?" + kind + "=" + UrlText.encode(subject.group(2)));
     } catch (CommandFailed _) {
       return; // A manager of an earlier release, or one without a leader.
     }
