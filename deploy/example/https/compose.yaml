@@ -1,7 +1,9 @@
 # HTTPS for the services of a swarm, with certificates from Let's Encrypt. README.md says how to use it.
+x-skep-format: stack
 services:
   proxy:
     image: traefik:v3
+    init: true
     # Traefik starts with the newest copy of its certificates, and sends each change to all managers.
     entrypoint:
       - sh
@@ -9,12 +11,12 @@ services:
       - |
         umask 077
         copies=http://certificates/cgi-bin/acme
-        until wget -q -T 20 -O /tmp/acme.json "$$copies?newest"; do sleep 1; done
+        until timeout 20 wget -q -O /tmp/acme.json "$$copies?newest"; do sleep 1; done
         while sleep 1; do
           round=$$(((round + 1) % 60))
           [ $$round != 1 ] && cmp -s /tmp/acme.json /tmp/sent && continue
           cp /tmp/acme.json /tmp/sent
-          wget -q -T 20 -O /dev/null --post-file /tmp/sent "$$copies?all" || rm /tmp/sent
+          timeout 20 wget -q -O /dev/null --post-file /tmp/sent "$$copies?all" || rm /tmp/sent
         done &
         exec traefik "$$@"
       - traefik
@@ -68,7 +70,7 @@ services:
         umask 077
         cd /certificates
         peers() { nslookup -type=a tasks.certificates. | sed -n 's/^Address: *\([0-9.]*\)$$/\1/p'; }
-        ask() { wget -q -T 3 -O - "$$@"; }
+        ask() { timeout 3 wget -q -O - "$$@"; }
         new=$$(mktemp)
         trap 'rm -f $$new $$new.*' EXIT
         case $$QUERY_STRING in

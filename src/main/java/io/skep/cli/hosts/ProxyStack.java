@@ -69,9 +69,7 @@ final class ProxyStack implements AutoCloseable {
     return Subcommand.run(
         new DeployCommand(),
         out,
-        Stream.concat(
-                options.stream(),
-                Stream.of("-c", file.toString(), "--read-as", "stack", "-m", "skep setup", NAME))
+        Stream.concat(options.stream(), Stream.of("-c", file.toString(), "-m", "skep setup", NAME))
             .toList());
   }
 
