@@ -169,7 +169,8 @@ public record NodeUpgrades(
             .findFirst()
             .orElse("");
     if (!runs.equals(prepared.version().replace('~', '-'))) {
-      throw host.failure("its daemon is still Skep " + runs + "; run systemctl restart skep there");
+      throw host.failure(
+          "its daemon is still Skep " + runs + "; on the host, run: systemctl restart skep");
     }
   }
 

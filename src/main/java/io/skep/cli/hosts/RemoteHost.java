@@ -153,7 +153,7 @@ final class RemoteHost implements AutoCloseable {
         DAEMON_TIMEOUT,
         () ->
             state().matches("|pending")
-                ? login() + ": Skep does not answer; see journalctl -u skep there"
+                ? login() + ": Skep does not answer; on the host, see: journalctl -u skep"
                 : "");
   }
 

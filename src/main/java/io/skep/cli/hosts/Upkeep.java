@@ -247,7 +247,7 @@ final class Upkeep implements AutoCloseable {
           }
           return state.equals("active")
               ? ""
-              : "its daemon is not active; see journalctl -u skep there";
+              : "its daemon is not active; on the host, see: journalctl -u skep";
         });
     Waiting.require(
         timeout,

@@ -31,7 +31,7 @@ final class HostChecks {
         };
     require.accept(
         !host.get("docker-swarm").matches("active|pending|locked|error|stopped"),
-        "it is part of a Docker Swarm; skep migrate moves that swarm with its services and data");
+        "it is part of a Docker Swarm; to move that swarm with its services and data, use skep migrate");
     require.accept(
         SYSTEMS.contains(host.get("system")),
         "system: %s (expected: Debian 12 or 13; on others, install Skep by hand)"

@@ -119,7 +119,8 @@ public record SetupPlan(
       if (called.isEmpty()) {
         notes.add("The swarm has no node " + PlainText.quoted(name) + " to remove.");
       } else if (called.stream().noneMatch(ListedNode::isDown)) {
-        refusals.add("--remove: " + name + " (expected: a node that is down; see skep drain for others)");
+        refusals.add(
+            "--remove: " + name + " (expected: a node that is down; see skep drain for others)");
       }
       called.stream().filter(ListedNode::isDown).forEach(removals::add);
       staying.removeAll(removals);
@@ -137,7 +138,9 @@ public record SetupPlan(
       obstacles(host, address, request, staying)
           .forEach(fault -> refusals.add(host.login() + ": " + fault));
       // A host that was installed anew takes the place of its former node.
-      staying.stream().filter(it -> it.isDown() && it.address().equals(address)).forEach(removals::add);
+      staying.stream()
+          .filter(it -> it.isDown() && it.address().equals(address))
+          .forEach(removals::add);
       staying.removeAll(removals);
       joins.add(new Step(host, address, Entry.JOINS_AS_WORKER));
     }
@@ -151,7 +154,9 @@ public record SetupPlan(
                 if (it.policy().equals("never")) {
                   notes.add(fact + "keeps waiting until you restore them.");
                 } else {
-                  refusals.add(fact + "would start empty; first restore them, or run skep data policy never");
+                  refusals.add(
+                      fact
+                          + "would start empty; first restore them, or run skep data policy never");
                 }
               });
     }
@@ -211,12 +216,11 @@ public record SetupPlan(
       List<String> refusals) {
     int present = (int) staying.stream().filter(ListedNode::isManager).count();
     int possible =
-        present
-            + joins
-            + (int) staying.stream().filter(it -> !it.isManager() && it.isUp()).count();
+        present + joins + (int) staying.stream().filter(it -> !it.isManager() && it.isUp()).count();
     int usual =
         swarm == null || swarm.isOwn() ? (possible >= USUAL_MANAGERS ? USUAL_MANAGERS : 1) : 0;
-    int former = swarm == null ? 0 : (int) swarm.nodes().stream().filter(ListedNode::isManager).count();
+    int former =
+        swarm == null ? 0 : (int) swarm.nodes().stream().filter(ListedNode::isManager).count();
     int wanted =
         request.managers() > 0 ? request.managers() : Math.max(usual, Math.min(former, possible));
     if (wanted > possible || wanted < present) {
@@ -233,11 +237,11 @@ public record SetupPlan(
       return List.of(
           switch (host.get(HostFacts.NODE_STATE)) {
             case "" ->
-                "it has the data of a swarm, but Skep does not answer; see systemctl status skep there";
+                "it has the data of a swarm, but Skep does not answer; on the host, see: systemctl status skep";
             case "locked" -> "its swarm is locked; run docker swarm unlock there";
             default ->
                 "it is a node of another swarm, or of one whose managers were not named or do not"
-                    + " answer; to take it out of that, run docker swarm leave there";
+                    + " answer; name a manager of its swarm too, or leave this host out";
           });
     }
     List<String> faults = new ArrayList<>(HostChecks.of(host, request.wantsProxy()));

@@ -1,21 +1,22 @@
 package io.skep.membership.hosts;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.random.RandomGenerator;
-import io.skep.testdata.Seeds;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.skep.membership.hosts.SetupPlan.Entry;
 import io.skep.membership.hosts.SetupPlan.Request;
 import io.skep.membership.hosts.SetupPlan.Step;
 import io.skep.membership.hosts.SetupPlan.Swarm;
+import io.skep.testdata.Seeds;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code skep setup} plans for the hosts that it finds. */
 final class SetupPlanTest {
@@ -48,7 +49,15 @@ final class SetupPlanTest {
 
   private static ListedNode node(int number, boolean isManager, String state) {
     return new ListedNode(
-        "n" + number, "h" + number, "10.0.0." + number, isManager, false, isManager && state.equals("ready"), state, "active", Map.of());
+        "n" + number,
+        "h" + number,
+        "10.0.0." + number,
+        isManager,
+        false,
+        isManager && state.equals("ready"),
+        state,
+        "active",
+        Map.of());
   }
 
   private static SetupPlan plan(List<HostFacts> hosts, Swarm swarm, String... lost) {
@@ -62,8 +71,12 @@ final class SetupPlanTest {
 
     assertThat(plan.refusals()).isEmpty();
     assertThat(plan.steps().getFirst().entry()).isEqualTo(Entry.CREATES);
-    assertThat(plan.steps()).filteredOn(step -> step.entry() != Entry.JOINS_AS_WORKER).hasSize(managers);
-    assertThat(plan.swarmLabels()).containsEntry("io.skep.data.move", "never").containsEntry("io.skep.network.encrypted", "false");
+    assertThat(plan.steps())
+        .filteredOn(step -> step.entry() != Entry.JOINS_AS_WORKER)
+        .hasSize(managers);
+    assertThat(plan.swarmLabels())
+        .containsEntry("io.skep.data.move", "never")
+        .containsEntry("io.skep.network.encrypted", "false");
   }
 
   @ParameterizedTest
@@ -86,11 +99,12 @@ final class SetupPlanTest {
         "boot boot1 | the same host",
         "clock-offset -90 | 90 s apart",
         "ssh-address 10.0.0.1 | the same address",
-        "node other | docker swarm leave",
+        "node other | another swarm",
         "has-swarm-data yes | node-state"
       })
   void aHostThatDoesNotSuitIsRefused(String fact, String words) {
-    HostFacts second = host(2, "10.0.0.2", fact, fact.startsWith("node") ? "node-state active" : "");
+    HostFacts second =
+        host(2, "10.0.0.2", fact, fact.startsWith("node") ? "node-state active" : "");
 
     assertThat(plan(List.of(host(1, "10.0.0.1"), second), null).refusals())
         .singleElement()
@@ -101,22 +115,34 @@ final class SetupPlanTest {
   @Test
   void publicAddressesAreEncryptedUnlessTheHostsFindEachOtherInAPrivateNetwork() {
     List<HostFacts> apart =
-        List.of(host(1, "203.0.113.1", "address 10.0.0.1"), host(2, "203.0.113.2", "address 10.0.0.2"));
-    assertThat(plan(apart, null).steps()).extracting(Step::address).containsExactly("203.0.113.1", "203.0.113.2");
+        List.of(
+            host(1, "203.0.113.1", "address 10.0.0.1"), host(2, "203.0.113.2", "address 10.0.0.2"));
+    assertThat(plan(apart, null).steps())
+        .extracting(Step::address)
+        .containsExactly("203.0.113.1", "203.0.113.2");
     assertThat(plan(apart, null).encrypts()).isTrue();
 
     List<HostFacts> together =
         apart.stream().map(host -> host.with(HostFacts.REACHED_AT, host.get("address"))).toList();
-    assertThat(plan(together, null).steps()).extracting(Step::address).containsExactly("10.0.0.1", "10.0.0.2");
+    assertThat(plan(together, null).steps())
+        .extracting(Step::address)
+        .containsExactly("10.0.0.1", "10.0.0.2");
     assertThat(plan(together, null).encrypts()).isFalse();
   }
 
   @Test
   void theEnginesOwnAddressesAreNotProbed() {
     HostFacts host =
-        host(1, "203.0.113.1", "address 172.17.0.1", "address 10.1.0.7", "route docker0 000011AC 0000FFFF");
+        host(
+            1,
+            "203.0.113.1",
+            "address 172.17.0.1",
+            "address 10.1.0.7",
+            "route docker0 000011AC 0000FFFF");
 
-    assertThat(new AddressChoice(List.of(host, host(2, "203.0.113.2")), "", Optional.empty()).toProbe(host))
+    assertThat(
+            new AddressChoice(List.of(host, host(2, "203.0.113.2")), "", Optional.empty())
+                .toProbe(host))
         .containsExactly(new IpAddress("10.1.0.7"));
   }
 
@@ -124,7 +150,10 @@ final class SetupPlanTest {
   void aPublicHostDoesNotJoinAPrivateSwarmUnasked() {
     Swarm swarm = new Swarm("s", OWN, List.of(node(1, true, "ready")), List.of());
 
-    assertThat(plan(List.of(host(2, "203.0.113.2")), swarm).refusals()).singleElement().asString().contains("public address");
+    assertThat(plan(List.of(host(2, "203.0.113.2")), swarm).refusals())
+        .singleElement()
+        .asString()
+        .contains("public address");
     assertThat(plan(List.of(host(2, "203.0.113.2", "address 10.0.0.2")), swarm).steps())
         .extracting(Step::address)
         .containsExactly("10.0.0.2");
@@ -153,12 +182,18 @@ final class SetupPlanTest {
             List.of(node(1, true, "ready"), node(2, true, "down"), node(3, true, "ready")),
             List.of(new SetupPlan.SlotData("db.1", "n2", policy)));
 
-    for (SetupPlan plan : List.of(plan(List.of(host(2, "10.0.0.2")), swarm), plan(List.of(host(4, "10.0.0.4")), swarm, "h2"))) {
+    for (SetupPlan plan :
+        List.of(
+            plan(List.of(host(2, "10.0.0.2")), swarm),
+            plan(List.of(host(4, "10.0.0.4")), swarm, "h2"))) {
       assertThat(plan.removals()).extracting(ListedNode::id).containsExactly("n2");
       assertThat(plan.steps()).extracting(Step::entry).containsExactly(Entry.JOINS_AS_MANAGER);
       assertThat(plan.refusals()).hasSize(isRefused ? 1 : 0);
     }
-    assertThat(plan(List.of(), swarm, "h1").refusals()).singleElement().asString().contains("a node that is down");
+    assertThat(plan(List.of(), swarm, "h1").refusals())
+        .singleElement()
+        .asString()
+        .contains("a node that is down");
   }
 
   /** Each run is interrupted after a random number of joins, and hosts are added between runs. */
@@ -174,20 +209,43 @@ final class SetupPlanTest {
         named = Math.min(total, named + 1 + random.nextInt(3));
         List<HostFacts> hosts =
             hosts(named).stream()
-                .map(it -> nodes.containsKey(it.hostname()) ? it.with(HostFacts.NODE, nodes.get(it.hostname()).id()) : it)
+                .map(
+                    it ->
+                        nodes.containsKey(it.hostname())
+                            ? it.with(HostFacts.NODE, nodes.get(it.hostname()).id())
+                            : it)
                 .toList();
-        plan = plan(hosts, nodes.isEmpty() ? null : new Swarm("s", OWN, List.copyOf(nodes.values()), List.of()));
+        plan =
+            plan(
+                hosts,
+                nodes.isEmpty()
+                    ? null
+                    : new Swarm("s", OWN, List.copyOf(nodes.values()), List.of()));
         assertThat(plan.refusals()).as("seed %d", seed).isEmpty();
-        assertThat(plan.steps()).filteredOn(it -> it.entry() == Entry.CREATES).hasSize(nodes.isEmpty() ? 1 : 0);
+        assertThat(plan.steps())
+            .filteredOn(it -> it.entry() == Entry.CREATES)
+            .hasSize(nodes.isEmpty() ? 1 : 0);
         Stream.concat(
                 plan.steps().stream()
                     .filter(step -> step.entry() != Entry.IS_MEMBER)
-                    .map(step -> Map.entry(step.host().hostname(), step.entry() != Entry.JOINS_AS_WORKER)),
+                    .map(
+                        step ->
+                            Map.entry(
+                                step.host().hostname(), step.entry() != Entry.JOINS_AS_WORKER)),
                 plan.promotions().stream().map(node -> Map.entry(node.name(), true)))
             .limit(random.nextInt(4))
-            .forEach(it -> nodes.put(it.getKey(), node(Integer.parseInt(it.getKey().substring(1)), it.getValue(), "ready")));
-      } while (named < total || !plan.promotions().isEmpty() || plan.steps().stream().anyMatch(it -> it.entry() != Entry.IS_MEMBER));
-      assertThat(nodes.values()).hasSize(total).filteredOn(ListedNode::isManager).hasSize(total < 3 ? 1 : 3);
+            .forEach(
+                it ->
+                    nodes.put(
+                        it.getKey(),
+                        node(Integer.parseInt(it.getKey().substring(1)), it.getValue(), "ready")));
+      } while (named < total
+          || !plan.promotions().isEmpty()
+          || plan.steps().stream().anyMatch(it -> it.entry() != Entry.IS_MEMBER));
+      assertThat(nodes.values())
+          .hasSize(total)
+          .filteredOn(ListedNode::isManager)
+          .hasSize(total < 3 ? 1 : 3);
     }
   }
 }
