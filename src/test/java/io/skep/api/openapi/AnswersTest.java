@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.agent.memory.Program;
 import io.skep.api.access.EventsOfRoutes;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -379,6 +381,8 @@ final class AnswersTest {
   private void moves(String from, LocalDaemon worker) throws IOException {
     containers.withVolumes(Files.createDirectory(folder.resolve("volumes")));
     worker.engine().withVolumes(Files.createDirectory(folder.resolve("new-volumes")));
+    List.of(containers, worker.engine())
+        .forEach(it -> it.withImage("backup:1", Program.ends(Duration.ZERO, 0)));
     String spec =
         "{'Name':'%s','Mode':{'%s':{}},'Labels':{'io.skep.data.on':'%s'},'TaskTemplate':{'ContainerSpec':"
             + "{'Image':'a:1','Mounts':[{'Type':'volume','Source':'rows','Target':'/d'}]}}}";
@@ -425,6 +429,42 @@ final class AnswersTest {
     api.post(data + "accept");
     loseVolume();
     api.post(data + "start-empty", "{'slot':1}");
+    restore(data);
+  }
+
+  private void restore(String data) throws IOException {
+    api.refused(409, "GET", data + "restore", "");
+    api.post(
+        "/services/create",
+        "{'Name':'backup','Mode':{'ReplicatedJob':{}},"
+            + "'Labels':{'io.skep.backup':'true','io.skep.backup.restore':'restore'},"
+            + "'TaskTemplate':{'ContainerSpec':{'Image':'backup:1',"
+            + "'Mounts':[{'Type':'volume','Source':'rows','Target':'/d','ReadOnly':true}]}}}");
+    String node = api.get(data + "restore").path("node").asText();
+    String body = "{'Cmd':['restore'],'Detach':true,'Restores':'db.1','Node':'" + node + "'}";
+    assertThat(api.send("POST", SKEP + "/services/backup/run", body).body())
+        .contains("\"id\"")
+        .doesNotContain("error");
+    String run =
+        await().until(() -> api.get(data + "restore").at("/run/id").asText(), id -> !id.isEmpty());
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(api.get("/tasks/" + run).path("Status").toString())
+                    .contains("complete"));
+    api.refused(409, "POST", data + "restore", "{'run':'" + run + "'}");
+    Path filled =
+        Files.createDirectories(folder.resolve("volumes/rows.restored-" + run + "/_data"));
+    Files.writeString(filled.resolve("table"), "restored");
+    api.post(data + "restore", "{'run':'" + run + "'}");
+    await().until(() -> api.get(SKEP + "/data?service=db").at("/volumes/0").has("lastBackup"));
+    api.delete("/services/backup");
+    api.post(
+        "/services/create",
+        "{'Name':'site','Mode':{'Replicated':{'Replicas':0}},'TaskTemplate':{'ContainerSpec':{'Image':'a:1'}},"
+            + "'Labels':{'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.example.com`)'}}");
+    api.get(SKEP + "/domains");
+    api.delete("/services/site");
   }
 
   private void loseVolume() throws IOException {
