@@ -135,6 +135,7 @@ want_fresh_machines() {
 }
 
 want_virtual_machines() {
+  want apt-ftparchive apt-utils
   want mmdebstrap mmdebstrap
   want mkfs.ext4 e2fsprogs
   want qemu-system-x86_64 qemu-system-x86
@@ -174,6 +175,7 @@ run_program() {
       want curl curl
       case "$name $*" in
         try-host*) want_virtual_machines ;;
+        *--emulated*) want_virtual_machines && want_fresh_machines ;;
         *--package* | try-*) want_fresh_machines ;;
       esac
       if [ "$name" = try-tutorial ] || [ "$name" = try-upkeep ]; then

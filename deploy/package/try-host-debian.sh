@@ -38,7 +38,10 @@ engine=docker.io,docker-cli,iproute2,iptables,nftables,wireguard-tools
 mmdebstrap --quiet --variant=apt --format=directory --architectures=amd64 \
   --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*/*' \
   --include="$system,$networks,$engine,procps,busybox,socat,conntrack,ipvsadm" \
+  --customize-hook="mkdir \"\$1/srv/mirror\" && cp \"\$1\"/var/cache/apt/archives/[cdrtw]*.deb \"\$1/srv/mirror\"" \
   --customize-hook="chroot \"\$1\" sh -ec '$settings'" trixie "$root"
+# For a trial that removes the engine, and has it installed again.
+(cd "$root/srv/mirror" && apt-ftparchive packages . >Packages)
 tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
 
 cp "$root"/boot/vmlinuz-* "$folder/kernel"

@@ -1,7 +1,5 @@
 package io.skep.multijvm.tutorial;
 
-import java.time.LocalTime;
-import java.time.ZoneOffset;
 import static io.skep.testbed.Wait.await;
 
 import io.skep.multijvm.stacks.StandIns;
@@ -13,15 +11,20 @@ import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A host that is no node and runs no engine. It has SSH, Docker's and Skep's clients, and a copy of
- * the examples. It also plays Let's Encrypt, with Pebble, the DNS for {@link #DOMAIN}, Docker Hub and
- * a server for backups.
+ * the examples. It also plays Let's Encrypt, with Pebble, the DNS for {@link #DOMAIN}, Docker Hub
+ * and a server for backups.
  */
 final class Laptop implements AutoCloseable {
   static final String NAME = "laptop";
@@ -30,7 +33,15 @@ final class Laptop implements AutoCloseable {
 
   /** The stand-ins for Docker Hub's images. */
   private static final Map<String, String> IMAGES =
-      Map.of("debian:12-slim", "debian", "postgres:15", "restic", "traefik:v3", "traefik", "busybox:1.37", "busybox");
+      Map.of(
+          "debian:12-slim",
+          "debian",
+          "postgres:15",
+          "restic",
+          "traefik:v3",
+          "traefik",
+          "busybox:1.37",
+          "busybox");
 
   private static final int REGISTRY_PORT = 5000;
 
@@ -119,7 +130,9 @@ final class Laptop implements AutoCloseable {
     return host.address() + ":" + REGISTRY_PORT;
   }
 
-  /** Starts an SFTP server, gives the example the secrets for it, and returns a repository there. */
+  /**
+   * Starts an SFTP server, gives the example the secrets for it, and returns a repository there.
+   */
   String serveSftp() {
     run("""
         openssl rand -hex 16 >backup-password
@@ -142,7 +155,8 @@ final class Laptop implements AutoCloseable {
 
   /** Adds the key of the SSH server at an address to those that the laptop knows. */
   void trustHostKey(String address) {
-    await().until(() -> run("ssh-keyscan -t ed25519 " + address + " | grep . >>~/known").exit() == 0);
+    await()
+        .until(() -> run("ssh-keyscan -t ed25519 " + address + " | grep . >>~/known").exit() == 0);
   }
 
   /** Runs a command that must succeed, prints it with its output, and returns that. */
@@ -162,16 +176,39 @@ final class Laptop implements AutoCloseable {
 
   /** Runs a shell script in the directory of the example application. */
   Ran run(String script) {
-    ProcessBuilder shell = host.inside(List.of("sh", "-ec", "cd ~/example/notes\n" + script));
+    return Ran.of(LIMIT, shell(List.of("sh", "-ec", "cd ~/example/notes\n" + script)));
+  }
+
+  /** Writes a program that runs bash there with its arguments, and returns its path. */
+  Path saveShell() throws IOException {
+    ProcessBuilder shell =
+        shell(List.of("bash", "-c", "cd ~/example/notes && exec bash \"$@\"", "bash"));
+    String words =
+        Stream.concat(
+                Stream.of("HOME", "PATH", "SKEP_NO_BUILD", "CURL_CA_BUNDLE", "ACME_SERVER")
+                    .map(name -> name + "=" + shell.environment().get(name)),
+                shell.command().stream())
+            .map(word -> "'" + word + "'")
+            .collect(Collectors.joining(" "));
+    Path file =
+        Files.writeString(
+            home.resolve("shell"), "#!/bin/sh\nexec env -i LANG=C.UTF-8 " + words + " \"$@\"\n");
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private ProcessBuilder shell(List<String> command) {
+    ProcessBuilder shell = host.inside(command);
     Map<String, String> variables = shell.environment();
-    variables.keySet().removeIf(name -> name.matches("DOCKER_.*|SKEP_HOST|XDG_CONFIG_HOME|(?i).*_proxy"));
+    variables
+        .keySet()
+        .removeIf(name -> name.matches("DOCKER_.*|SKEP_HOST|XDG_CONFIG_HOME|(?i).*_proxy"));
     variables.put("HOME", home.toString());
     variables.put(
         "PATH", home + "/bin:" + Path.of("").toAbsolutePath() + ":" + ComposeTools.path());
     variables.put("SKEP_NO_BUILD", "1");
     variables.put("CURL_CA_BUNDLE", home + "/root.crt");
     variables.put("ACME_SERVER", "https://" + host.address() + ":14000/dir");
-    return Ran.of(LIMIT, shell);
+    return shell;
   }
 
   @Override

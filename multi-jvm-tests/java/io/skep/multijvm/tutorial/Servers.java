@@ -1,16 +1,16 @@
 package io.skep.multijvm.tutorial;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.skep.testbed.Lan;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SystemdHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.nio.file.Path;
-import io.skep.testbed.Ran;
-import io.skep.testbed.SystemdHost;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Fresh Debian machines that have only systemd, sudo and an SSH server. In place of the Internet,
@@ -38,7 +38,8 @@ final class Servers implements AutoCloseable {
   String add(String name) throws IOException {
     SystemdHost host = SystemdHost.bootBare(name, lan, system);
     hosts.put(name, host);
-    Path authorities = Files.createDirectories(host.root().resolve("usr/local/share/ca-certificates"));
+    Path authorities =
+        Files.createDirectories(host.root().resolve("usr/local/share/ca-certificates"));
     Files.copy(laptop.rootCertificate(), authorities.resolve("pebble.crt"));
     host.run(
             """
@@ -72,7 +73,8 @@ final class Servers implements AutoCloseable {
   void printLogs() {
     hosts.forEach(
         (name, host) ->
-            System.out.println(name + ":\n" + host.run("journalctl -n 40 -u skep -u docker --no-pager").out()));
+            System.out.println(
+                name + ":\n" + host.run("journalctl -n 25 -u skep --no-pager").out()));
   }
 
   @Override

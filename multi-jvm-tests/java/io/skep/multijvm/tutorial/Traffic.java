@@ -1,11 +1,12 @@
 package io.skep.multijvm.tutorial;
 
-import java.util.Collections;
+import static io.skep.testbed.Wait.await;
+
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import static io.skep.testbed.Wait.await;
 
 /**
  * Two clients on a {@link Laptop}: one asks for a page that needs no database, and one adds notes.
@@ -34,8 +35,9 @@ final class Traffic implements AutoCloseable {
           sleep 0.25
         done
       }
-      ask page >/dev/null 2>&1 </dev/null &
-      ask note >/dev/null 2>&1 </dev/null &
+      exec >/dev/null 2>&1 </dev/null
+      ask page &
+      ask note &
       """;
 
   private final Laptop laptop;
@@ -45,7 +47,9 @@ final class Traffic implements AutoCloseable {
 
   Traffic(Laptop laptop, List<String> addresses) {
     this.laptop = laptop;
-    laptop.run("printf '%s\\n' " + String.join(" ", addresses) + " >~/addresses; : >~/traffic.log").orThrow();
+    laptop
+        .run("printf '%s\\n' " + String.join(" ", addresses) + " >~/addresses; : >~/traffic.log")
+        .orThrow();
     laptop.run(CLIENTS.formatted(Laptop.DOMAIN)).orThrow();
   }
 
@@ -59,7 +63,11 @@ final class Traffic implements AutoCloseable {
         .filter(words -> words.length == 4 && words[1].equals(kind))
         .map(
             words ->
-                new Request(Instant.ofEpochMilli(Long.parseLong(words[0])), kind, words[2].equals("ok"), words[3]))
+                new Request(
+                    Instant.ofEpochMilli(Long.parseLong(words[0])),
+                    kind,
+                    words[2].equals("ok"),
+                    words[3]))
         .filter(request -> !request.time().isBefore(start))
         .toList();
   }
@@ -68,7 +76,10 @@ final class Traffic implements AutoCloseable {
   void awaitAnswers(String kind) {
     Instant start = Instant.now();
     await("answers to the client of each " + kind)
-        .until(() -> since(start, kind).reversed().stream().limit(10).filter(Request::isOk).count() == 10);
+        .until(
+            () ->
+                since(start, kind).reversed().stream().limit(10).filter(Request::isOk).count()
+                    == 10);
   }
 
   /** Returns the longest time in which every request was lost. */

@@ -1,17 +1,18 @@
 package io.skep.multijvm.tutorial;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
-import io.skep.testbed.Lan;
-import java.util.List;
-import java.nio.file.Path;
-import io.skep.model.json.PlainJson;
-import java.util.function.Supplier;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.skep.testbed.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.model.json.PlainJson;
 import io.skep.multijvm.tutorial.Traffic.Request;
+import io.skep.testbed.Lan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * {@code skep try-upkeep OLD.deb NEW.deb}: the life of a swarm, from a {@link Laptop}. It is set up
@@ -43,7 +44,8 @@ public final class TryUpkeep {
 
   public static void main(String[] arguments) throws IOException {
     if (arguments.length != 2) {
-      throw new IllegalArgumentException("expected: the packages of the last release and of this one");
+      throw new IllegalArgumentException(
+          "expected: the packages of the last release and of this one");
     }
     try (Lan lan = Lan.start();
         Laptop laptop = new Laptop(lan, lan.address("host3"));
@@ -57,7 +59,8 @@ public final class TryUpkeep {
         servers.printLogs();
         throw e;
       } finally {
-        System.out.println("| Step | Commands | Minutes | Pages lost | Longest outage | Writes lost | Longest outage |");
+        System.out.println(
+            "| Step | Commands | Minutes | Pages lost | Longest outage | Writes lost | Longest outage |");
         trial.report.forEach(System.out::println);
       }
     }
@@ -71,13 +74,20 @@ public final class TryUpkeep {
     }
     String fourth = servers.add("host4");
     laptop.run("echo DOMAIN=" + Laptop.DOMAIN + " >.env\n" + OLD_FILE).orThrow();
-    type("skep setup --yes --email you@example.com --package " + old + " root@" + String.join(" root@", addresses));
+    type(
+        "skep setup --yes --email you@example.com --package "
+            + old
+            + " root@"
+            + String.join(" root@", addresses));
     type("skep deploy --build --yes -c old.yaml notes");
     await().untilAsserted(() -> laptop.run("curl -fsS -m 5 https://" + Laptop.DOMAIN).orThrow());
     try (Traffic started = new Traffic(laptop, addresses)) {
       traffic = started;
       traffic.awaitAnswers("note");
-      step("Add a host", true, () -> type("skep setup --yes --package " + old + " " + Servers.USER + "@" + fourth));
+      step(
+          "Add a host",
+          true,
+          () -> type("skep setup --yes --package " + old + " " + Servers.USER + "@" + fourth));
       step("Upgrade from 0.4.0", true, () -> upgrade(current));
       step("Add the backup", true, this::addBackup);
       step("Reboot all hosts", false, this::reboot);
@@ -101,12 +111,15 @@ public final class TryUpkeep {
     work.run();
     Duration took = Duration.between(start, Instant.now());
     traffic.awaitAnswers("page");
-    StringBuilder row = new StringBuilder("| %s | %d | %.1f |".formatted(name, commands, took.toSeconds() / 60.0));
+    StringBuilder row =
+        new StringBuilder("| %s | %d | %.1f |".formatted(name, commands, took.toSeconds() / 60.0));
     long failed = 0;
     for (String kind : List.of("page", "note")) {
       List<Request> requests = traffic.since(start, kind);
       long ofKind = requests.stream().filter(request -> !request.isOk()).count();
-      row.append(" %d of %d | %d s |".formatted(ofKind, requests.size(), Traffic.outage(requests, start).toSeconds()));
+      row.append(
+          " %d of %d | %d s |"
+              .formatted(ofKind, requests.size(), Traffic.outage(requests, start).toSeconds()));
       failed += ofKind;
     }
     report.add(row.toString());
@@ -116,16 +129,24 @@ public final class TryUpkeep {
 
   private void upgrade(Path current) {
     Supplier<List<String>> containers =
-        () -> Reader.HOSTS.stream().map(name -> servers.host(name).run("docker ps -q").orThrow()).toList();
+        () ->
+            Reader.HOSTS.stream()
+                .map(name -> servers.host(name).run("docker ps -q").orThrow())
+                .toList();
     List<String> before = containers.get();
     type("skep upgrade nodes --yes --package " + current);
     assertThat(containers.get()).isEqualTo(before);
-    assertThat(laptop.type("skep upgrade nodes --yes --package " + current)).contains("have this package already");
+    assertThat(laptop.type("skep upgrade nodes --yes --package " + current))
+        .contains("have this package already");
     type("skep upgrade finish --yes");
   }
 
   private void addBackup() {
-    await().untilAsserted(() -> assertThat(laptop.run("skep doctor").out()).contains("No job backs up volume notes_db"));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(laptop.run("skep doctor").out())
+                    .contains("No job backs up volume notes_db"));
     String repository = laptop.serveSftp();
     laptop.run("echo BACKUP_REPOSITORY=" + repository + " >>.env").orThrow();
     type("skep deploy --build --yes -c compose.yaml -c backup.yaml notes");
@@ -139,9 +160,11 @@ public final class TryUpkeep {
     List<String> all = List.of("host1", "host2", "host3", "host4");
     List<String> boots = all.stream().map(name -> servers.host(name).run(boot).orThrow()).toList();
     type("skep reboot --yes");
-    assertThat(all.stream().map(name -> servers.host(name).run(boot).orThrow())).doesNotContainAnyElementsOf(boots);
+    assertThat(all.stream().map(name -> servers.host(name).run(boot).orThrow()))
+        .doesNotContainAnyElementsOf(boots);
     assertThat(nodeOf("notes_db")).isEqualTo(database);
-    assertThat(laptop.run("skep api /nodes").orThrow()).doesNotContain("io.skep.reboot", "io.skep.maintenance", "drain");
+    assertThat(laptop.run("skep api GET /nodes").orThrow())
+        .doesNotContain("io.skep.reboot", "io.skep.maintenance", "drain");
     laptop.type("skep health --services");
   }
 
@@ -152,19 +175,27 @@ public final class TryUpkeep {
     lost = nodeOf("notes_db");
     Instant destroyed = Instant.now();
     servers.destroy(lost);
-    await().until(() -> laptop.run("skep why notes_db").out().contains("skep data restore notes_db.1"));
+    await()
+        .until(
+            () -> laptop.run("skep why notes_db").out().contains("skep data restore notes_db.1"));
     assertThat(traffic.since(destroyed.plusSeconds(11), "note")).noneMatch(Request::isOk);
     type("skep data restore --yes notes_db");
     traffic.awaitAnswers("note");
     assertThat(nodeOf("notes_db")).isNotEqualTo(lost);
     requireNotes(saved);
-    laptop.type("skep data volumes; skep why notes");
+    assertThat(laptop.type("skep data volumes; skep why notes"))
+        .contains("https://" + Laptop.DOMAIN + "  certificate");
+    laptop.type("skep run notes_backup -- volume-backup list");
   }
 
   /** The fourth host takes the place of a lost manager. */
   private void replaceManager() {
     type("skep setup --yes --remove " + lost);
-    assertThat(laptop.type("docker --context prod node ls").lines().filter(line -> line.matches(".*(Leader|Reachable).*")))
+    assertThat(
+            laptop
+                .type("docker --context prod node ls")
+                .lines()
+                .filter(line -> line.matches(".*(Leader|Reachable).*")))
         .hasSize(3);
   }
 
@@ -175,7 +206,10 @@ public final class TryUpkeep {
 
   private Instant lastBackup() throws IOException {
     return Instant.parse(
-        PlainJson.MAPPER.readTree(laptop.run("skep data volumes --json notes_db").orThrow()).at("/volumes/0/lastBackup").asText());
+        PlainJson.MAPPER
+            .readTree(laptop.run("skep data volumes --json notes_db").orThrow())
+            .at("/volumes/0/lastBackup")
+            .asText());
   }
 
   /** Requires each note that was acknowledged before a time. */
@@ -197,7 +231,8 @@ public final class TryUpkeep {
   }
 
   private String onManager(String command) {
-    String manager = Reader.HOSTS.stream().filter(name -> !name.equals(lost)).findFirst().orElseThrow();
+    String manager =
+        Reader.HOSTS.stream().filter(name -> !name.equals(lost)).findFirst().orElseThrow();
     return servers.host(manager).run(command).orThrow();
   }
 }
