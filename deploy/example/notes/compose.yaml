@@ -3,7 +3,7 @@ x-skep-format: stack
 services:
   web:
     build: .
-    x-skep-https: ${DOMAIN}:8000
+    x-skep-https: ${DOMAIN:?}:8000
     secrets: [db-password]
     healthcheck:
       test: [CMD, python3, -c, "import urllib.request as r; r.urlopen('http://127.0.0.1:8000/health')"]

@@ -66,7 +66,7 @@ final class ManualTest {
     assertThat(pagesIn(Path.of("docs")).count()).isBetween(1L, 22L);
     assertThat(pagesIn(Path.of("docs")).mapToInt(page -> page.text().split("\\s+").length).sum())
         .as("words; rare cases belong in docs/reference")
-        .isLessThanOrEqualTo(27_000);
+        .isLessThanOrEqualTo(25_000);
   }
 
   private static Stream<Page> pagesIn(Path directory) {
