@@ -4,3 +4,4 @@
 # shellcheck source=/dev/null
 name=postgres . "${here:?}/postgres.sh"
 debian restic openssh-client bash coreutils findutils sed
+ln -sf ../sbin/chroot usr/bin/chroot # in place of that of BusyBox
