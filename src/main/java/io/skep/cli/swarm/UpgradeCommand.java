@@ -43,9 +43,8 @@ public final class UpgradeCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "status|nodes|finish|defaults",
       description =
-          "status (the default) shows the versions; nodes installs a package on one host at a time,"
-              + " the leader last, and goes on where an earlier run has stopped; finish turns new features on, after"
-              + " which no node can be downgraded; defaults lists and adopts changed defaults")
+          "show the versions (default), install a package on each host in turn, turn new features on"
+              + " and rule out a downgrade, or list and adopt changed defaults")
   String step = "status";
 
   @Parameters(
