@@ -167,7 +167,7 @@ changed_since() {
 # Runs a class of io.skep.tiers, with the steps after its arguments.
 run_planner() {
   class=$1 && shift
-  steps='checks package apt tutorial upkeep compare host-networkd host-networkmanager'
+  steps='checks package apt tutorial tutorial-emulated upkeep compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
   (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-StackTraceInThrowable \
