@@ -381,8 +381,6 @@ final class AnswersTest {
   private void moves(String from, LocalDaemon worker) throws IOException {
     containers.withVolumes(Files.createDirectory(folder.resolve("volumes")));
     worker.engine().withVolumes(Files.createDirectory(folder.resolve("new-volumes")));
-    List.of(containers, worker.engine())
-        .forEach(it -> it.withImage("backup:1", Program.ends(Duration.ZERO, 0)));
     String spec =
         "{'Name':'%s','Mode':{'%s':{}},'Labels':{'io.skep.data.on':'%s'},'TaskTemplate':{'ContainerSpec':"
             + "{'Image':'a:1','Mounts':[{'Type':'volume','Source':'rows','Target':'/d'}]}}}";
@@ -404,6 +402,7 @@ final class AnswersTest {
     api.get(SKEP + "/moves/db");
     api.get(SKEP + "/moves");
     oldCopies(from);
+    restore(worker);
     api.delete("/services/db");
   }
 
@@ -429,10 +428,12 @@ final class AnswersTest {
     api.post(data + "accept");
     loseVolume();
     api.post(data + "start-empty", "{'slot':1}");
-    restore(data);
   }
 
-  private void restore(String data) throws IOException {
+  private void restore(LocalDaemon worker) throws IOException {
+    String data = SKEP + "/services/db/data/";
+    List<InMemoryEngine> engines = List.of(containers, worker.engine());
+    engines.forEach(it -> it.withImage("backup:1", Program.ends(Duration.ZERO, 0)));
     api.refused(409, "GET", data + "restore", "");
     api.post(
         "/services/create",
@@ -448,16 +449,17 @@ final class AnswersTest {
     String run =
         await().until(() -> api.get(data + "restore").at("/run/id").asText(), id -> !id.isEmpty());
     await()
-        .untilAsserted(
-            () ->
-                assertThat(api.get("/tasks/" + run).path("Status").toString())
-                    .contains("complete"));
+        .until(
+            () -> {
+              engines.forEach(InMemoryEngine::tick);
+              return api.get("/tasks/" + run).at("/Status/State").asText().equals("complete");
+            });
     api.refused(409, "POST", data + "restore", "{'run':'" + run + "'}");
     Path filled =
         Files.createDirectories(folder.resolve("volumes/rows.restored-" + run + "/_data"));
     Files.writeString(filled.resolve("table"), "restored");
     api.post(data + "restore", "{'run':'" + run + "'}");
-    await().until(() -> api.get(SKEP + "/data?service=db").at("/volumes/0").has("lastBackup"));
+    await().until(() -> api.get(SKEP + "/data?service=db").findValue("lastBackup") != null);
     api.delete("/services/backup");
     api.post(
         "/services/create",
