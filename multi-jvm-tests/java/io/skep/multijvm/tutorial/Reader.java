@@ -1,18 +1,14 @@
 package io.skep.multijvm.tutorial;
 
-import java.time.Duration;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.Lan;
-import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Follows the tutorial as its reader does, with the addresses of a {@link Lan}. */
 final class Reader {
@@ -52,7 +48,9 @@ final class Reader {
 
   private void cloneRepository(String script) {
     if (clones) {
-      laptop.run("cd; " + script.replace("REPOSITORY", Path.of("").toAbsolutePath().toString())).orThrow();
+      laptop
+          .run("cd; " + script.replace("REPOSITORY", Path.of("").toAbsolutePath().toString()))
+          .orThrow();
       shellState = "cd; unset SKEP_NO_BUILD; " + script.substring(script.indexOf("PATH=")) + "\n";
     }
   }

@@ -15,8 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -151,7 +149,10 @@ final class SourceToHttpsTest {
             x-skep-https: [plain.example.com:80]
         """;
     type(laptop, "skep deploy --yes -c - plain <<'END'\n" + file + "END");
-    String page = "curl -fsS -m 5 --connect-to plain.example.com:443:" + Laptop.DOMAIN + ":443 https://plain.example.com";
+    String page =
+        "curl -fsS -m 5 --connect-to plain.example.com:443:"
+            + Laptop.DOMAIN
+            + ":443 https://plain.example.com";
     await().untilAsserted(() -> assertThat(laptop.run(page).orThrow()).startsWith("plain"));
   }
 
@@ -211,7 +212,9 @@ final class SourceToHttpsTest {
     type(laptop, "docker service update --quiet --constraint-rm node.hostname==host2 https_proxy");
     assertThat(nodesOf("https_proxy")).containsExactly("host2");
     lan.isolate("host2");
-    await().until(() -> !nodesOf("https_proxy").isEmpty() && !nodesOf("https_proxy").contains("host2"));
+    await()
+        .until(
+            () -> !nodesOf("https_proxy").isEmpty() && !nodesOf("https_proxy").contains("host2"));
     await().untilAsserted(() -> laptop.run("curl -fsS -m 5 " + PAGE + "/health").orThrow());
   }
 
@@ -259,7 +262,14 @@ final class SourceToHttpsTest {
 
   private List<String> nodesOf(String service) {
     return swarm()
-        .lines("service", "ps", "-f", "desired-state=running", "--format", "{{.Node}} {{.CurrentState}}", service)
+        .lines(
+            "service",
+            "ps",
+            "-f",
+            "desired-state=running",
+            "--format",
+            "{{.Node}} {{.CurrentState}}",
+            service)
         .stream()
         .filter(line -> line.contains(" Running"))
         .map(line -> line.substring(0, line.indexOf(' ')))

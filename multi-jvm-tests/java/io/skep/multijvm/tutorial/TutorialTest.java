@@ -1,21 +1,19 @@
 package io.skep.multijvm.tutorial;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the tutorial is read. {@link TryTutorial} runs its commands. */
 final class TutorialTest {
   @Test
   void eachCommandRunsOnTheLaptop() throws IOException {
-    assertThat(Reader.tutorial())
-        .extracting(Command::host)
-        .containsOnly(Laptop.NAME);
+    assertThat(Reader.tutorial()).extracting(Command::host).containsOnly(Laptop.NAME);
   }
 
   @ParameterizedTest

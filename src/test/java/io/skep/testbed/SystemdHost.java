@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A simulated machine on a {@link Lan} that boots a whole system with systemd.
- * Like an {@link EngineHost}, it ends with this JVM at the latest.
+ * A simulated machine on a {@link Lan} that boots a whole system with systemd. Like an {@link
+ * EngineHost}, it ends with this JVM at the latest.
  */
 public final class SystemdHost implements Machine, AutoCloseable {
 

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,7 +107,8 @@ public final class PackageOptions {
       throw new CommandFailed(
           "--apt-source: " + source + " (expected: https, or the repository's key by --apt-key)");
     }
-    try (InputStream in = file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
+    try (InputStream in =
+        file == null ? InputStream.nullInputStream() : Files.newInputStream(file)) {
       byte[] content = in.readNBytes(MAX_KEY_BYTES);
       if (file != null && content.length == 0) {
         throw new CommandFailed("--apt-key: " + file + " is empty");
@@ -176,9 +176,7 @@ public final class PackageOptions {
     PackageFile file = file(facts).orElse(null);
     if (file == null) {
       if (!source.isEmpty()) {
-        host.install(
-            "add_source " + RemoteHost.quoted(source),
-            new ByteArrayInputStream(key));
+        host.install("add_source " + RemoteHost.quoted(source), new ByteArrayInputStream(key));
       }
       return new Prepared(
           "skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");

@@ -1,6 +1,5 @@
 package io.skep.cli.hosts;
 
-import io.skep.membership.hosts.SetupPlan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.SwarmContext;
@@ -9,6 +8,7 @@ import io.skep.membership.hosts.AddressChoice;
 import io.skep.membership.hosts.HostFacts;
 import io.skep.membership.hosts.IpAddress;
 import io.skep.membership.hosts.ListedNode;
+import io.skep.membership.hosts.SetupPlan;
 import io.skep.membership.hosts.SetupPlan.Swarm;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -154,7 +154,9 @@ final class SetupSurvey implements AutoCloseable {
                 user ->
                     slots.add(
                         new SetupPlan.SlotData(
-                            user.path("name").asText(), volume.at("/node/id").asText(), volume.path("policy").asText())));
+                            user.path("name").asText(),
+                            volume.at("/node/id").asText(),
+                            volume.path("policy").asText())));
       }
     } catch (CommandFailed failure) {
       if (failure.status() != 404) {

@@ -6,7 +6,6 @@ import io.skep.membership.hosts.SetupPlan.Step;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Prints the plan of {@code skep setup}. */
 record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptions packages) {
@@ -23,7 +22,8 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
                 table.add(
                     step.host().login(), step.host().hostname(), step.address(), steps(step)));
     table.print(out);
-    plan.removals().forEach(node -> out.println("The node " + node.name() + " is down, and is removed."));
+    plan.removals()
+        .forEach(node -> out.println("The node " + node.name() + " is down, and is removed."));
     plan.promotions().forEach(node -> out.println(node.name() + " becomes a manager."));
     if (isNew) {
       out.println(

@@ -1,11 +1,10 @@
 package io.skep.diagnosis.https;
 
-import io.skep.protocol.web.HostTrust;
 import io.skep.model.display.PlainText;
+import io.skep.protocol.web.HostTrust;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -18,7 +17,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** Gets the certificate for a domain from a port, by a TLS handshake that ends with its arrival. */

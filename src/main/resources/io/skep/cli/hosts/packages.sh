@@ -63,6 +63,7 @@ prepare() {
   if [ "$1" = skep ]; then
     echo "skep $(apt-cache policy skep | sed -n 's/^ *Candidate: //p')"
   else
+    # shellcheck disable=SC2016 # the fields of dpkg
     dpkg-deb --show --showformat '${Package} ${Version}\n' "$1"
   fi
 }

@@ -1,19 +1,35 @@
 package io.skep.membership.hosts;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.skep.model.spec.node.Maintenance;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.model.spec.node.Maintenance;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of an upgrade or a reboot, and when it must not go on. */
 final class UpkeepOrderTest {
-  private static ListedNode node(String name, boolean isManager, boolean isLeader, boolean isUp, String availability, Map<String, String> labels) {
-    return new ListedNode(name, name, "", isManager, isLeader, isManager && isUp, isUp ? "ready" : "down", availability, labels);
+  private static ListedNode node(
+      String name,
+      boolean isManager,
+      boolean isLeader,
+      boolean isUp,
+      String availability,
+      Map<String, String> labels) {
+    return new ListedNode(
+        name,
+        name,
+        "",
+        isManager,
+        isLeader,
+        isManager && isUp,
+        isUp ? "ready" : "down",
+        availability,
+        labels);
   }
 
   @Test
@@ -25,7 +41,9 @@ final class UpkeepOrderTest {
             node("c", false, false, true, "active", Map.of()),
             node("d", true, false, true, "active", Map.of(Maintenance.LABEL, "true")));
 
-    assertThat(UpkeepOrder.sorted(nodes)).extracting(ListedNode::name).containsExactly("d", "c", "b", "a");
+    assertThat(UpkeepOrder.sorted(nodes))
+        .extracting(ListedNode::name)
+        .containsExactly("d", "c", "b", "a");
   }
 
   /** Tries every set of managers that are down, in swarms of three to seven. */
@@ -52,18 +70,25 @@ final class UpkeepOrderTest {
     ListedNode next = node("a", false, false, true, "active", Map.of());
     ListedNode away = node("b", false, false, false, "active", Map.of(Maintenance.LABEL, "true"));
 
-    assertThat(UpkeepOrder.obstacle(next, List.of(next, away))).hasValueSatisfying(why -> assertThat(why).startsWith("b "));
+    assertThat(UpkeepOrder.obstacle(next, List.of(next, away)))
+        .hasValueSatisfying(why -> assertThat(why).startsWith("b "));
     assertThat(UpkeepOrder.obstacle(away, List.of(next, away))).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"true, active, drain, active", "true, drain, drain, drain", "false, active, drain, drain", "true, drain, active, active"})
+  @CsvSource({
+    "true, active, drain, active",
+    "true, drain, drain, drain",
+    "false, active, drain, drain",
+    "true, drain, active, active"
+  })
   void aRebootUndoesOnlyItsOwnDrain(boolean hasBegun, String marked, String present, String own) {
     Map<String, String> labels =
         Map.of(
             Maintenance.LABEL, String.valueOf(hasBegun),
             RebootMark.LABEL, new RebootMark(Instant.EPOCH, "boot", marked).text());
 
-    assertThat(RebootMark.ownAvailability(node("a", false, false, true, present, labels))).isEqualTo(own);
+    assertThat(RebootMark.ownAvailability(node("a", false, false, true, present, labels)))
+        .isEqualTo(own);
   }
 }
