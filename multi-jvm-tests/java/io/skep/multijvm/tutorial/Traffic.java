@@ -38,7 +38,8 @@ final class Traffic implements AutoCloseable {
       exec >/dev/null 2>&1 </dev/null
       ask page &
       ask note &
-      """;
+      """
+          .formatted(Laptop.DOMAIN);
 
   private final Laptop laptop;
 
@@ -50,7 +51,7 @@ final class Traffic implements AutoCloseable {
     laptop
         .run("printf '%s\\n' " + String.join(" ", addresses) + " >~/addresses; : >~/traffic.log")
         .orThrow();
-    laptop.run(CLIENTS.formatted(Laptop.DOMAIN)).orThrow();
+    laptop.run(CLIENTS).orThrow();
   }
 
   /** Returns the requests of a kind, {@code page} or {@code note}, that have ended since a time. */

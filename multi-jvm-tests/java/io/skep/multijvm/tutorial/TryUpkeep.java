@@ -28,7 +28,6 @@ public final class TryUpkeep {
         -e '$a\\networks: {proxy: {external: true}}' compose.yaml >old.yaml
       """;
 
-  private final Lan lan;
   private final Laptop laptop;
   private final Servers servers;
   private final List<String> report = new ArrayList<>();
@@ -36,8 +35,7 @@ public final class TryUpkeep {
   private int commands;
   private String lost = "";
 
-  private TryUpkeep(Lan lan, Laptop laptop, Servers servers) {
-    this.lan = lan;
+  private TryUpkeep(Laptop laptop, Servers servers) {
     this.laptop = laptop;
     this.servers = servers;
   }
@@ -50,7 +48,7 @@ public final class TryUpkeep {
     try (Lan lan = Lan.start();
         Laptop laptop = new Laptop(lan, lan.address("host3"));
         Servers servers = new Servers(lan, laptop)) {
-      TryUpkeep trial = new TryUpkeep(lan, laptop, servers);
+      TryUpkeep trial = new TryUpkeep(laptop, servers);
       try {
         laptop.serveImages();
         trial.run(Path.of(arguments[0]).toAbsolutePath(), Path.of(arguments[1]).toAbsolutePath());

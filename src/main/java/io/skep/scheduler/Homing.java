@@ -136,12 +136,13 @@ record Homing(
     if (user == null) {
       return Optional.empty();
     }
-    String lost = "waiting until %s has its data; see skep why %s";
+    String lost =
+        "waiting until %s has its data; see skep why %s".formatted(user.slotName(), user.service());
     return data.home(user)
         .map(
             home ->
                 data.hasOpenLoss(user)
-                    ? new Wait(home.node(), lost.formatted(user.slotName(), user.service()), null)
+                    ? new Wait(home.node(), lost, null)
                     : choose(task, job, home, new DataPolicy.Never()));
   }
 

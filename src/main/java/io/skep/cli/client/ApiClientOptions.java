@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -86,9 +85,8 @@ public final class ApiClientOptions {
 
   /** Returns the context that the option or DOCKER_CONTEXT names, which need not exist. */
   public Optional<String> namedContext() {
-    return Stream.of(context, System.getenv("DOCKER_CONTEXT"))
-        .filter(name -> name != null && !name.isEmpty())
-        .findFirst();
+    String name = context == null || context.isEmpty() ? System.getenv("DOCKER_CONTEXT") : context;
+    return name == null || name.isEmpty() ? Optional.empty() : Optional.of(name);
   }
 
   /** Whether an option or a variable gives the daemon's address. */

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Has managers back up their swarm, for a key that only this machine keeps. */
 record SwarmBackups(String context, Consumer<String> say) {
@@ -32,9 +31,10 @@ record SwarmBackups(String context, Consumer<String> say) {
   /** Makes a backup on a manager for a new key, stores that key, and returns its public half. */
   private String withNewKey(RemoteHost manager) {
     String script =
-        "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s";
+        "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s"
+            .formatted(DIRECTORY);
     try {
-      JsonNode made = PlainJson.MAPPER.readTree(manager.run(script.formatted(DIRECTORY)));
+      JsonNode made = PlainJson.MAPPER.readTree(manager.run(script));
       String recipient = made.path("recipient").asText();
       if (!recipient.matches("age1[0-9a-z]{20,}") || made.path("key").asText().isEmpty()) {
         throw manager.failure("skep backup has printed no key");
@@ -60,8 +60,9 @@ record SwarmBackups(String context, Consumer<String> say) {
   /** Starts the daily backups on the managers that make none, for the keys of those that do. */
   void enable(Map<RemoteHost, HostFacts> managers) {
     List<RemoteHost> lacking =
-        managers.keySet().stream()
-            .filter(host -> recipients(managers.get(host)).findAny().isEmpty())
+        managers.entrySet().stream()
+            .filter(each -> recipients(each.getValue()).findAny().isEmpty())
+            .map(Map.Entry::getKey)
             .toList();
     if (lacking.isEmpty()) {
       return;
@@ -79,13 +80,13 @@ record SwarmBackups(String context, Consumer<String> say) {
           rm /etc/skep/backup-recipients
           exit 1
         }
-        """;
-    lacking.forEach(host -> host.run(script.formatted(keys)));
+        """
+            .formatted(keys);
+    lacking.forEach(host -> host.run(script));
   }
 
-  private static Stream<String> recipients(@Nullable HostFacts host) {
-    return Stream.ofNullable(host)
-        .flatMap(facts -> Stream.of(facts.get("backup-recipients").split(" ")))
+  private static Stream<String> recipients(HostFacts host) {
+    return Stream.of(host.get("backup-recipients").split(" "))
         .filter(key -> key.matches("age1[0-9a-z]+"));
   }
 
