@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.access.Rights;
 import io.skep.access.Rule;
+import io.skep.api.domain.DomainRoutes;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.Handler;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
@@ -28,6 +30,7 @@ final class LimitedListsTest extends ApiBench {
   void serve(Router.Builder routes, EngineProxy local) {
     Router.Builder all = Router.builder();
     NetworkRoutes.add(all, local, world);
+    new DomainRoutes(new Gate(world)).addTo(all);
     super.serve(all, local);
     routes.include(all.build(), (method, handler) -> limited(handler));
   }
@@ -57,7 +60,8 @@ final class LimitedListsTest extends ApiBench {
             .filter(
                 path ->
                     !path.matches(
-                        ".*/(volumes|data)")) // no arrays; see TeamVolumesTest and TeamDataTest
+                        ".*/(volumes|data|domains)")) // no arrays; see TeamVolumesTest and
+            // TeamDataTest
             .toList();
     assertThat(lists).hasSizeGreaterThanOrEqualTo(6);
     for (String list : lists) {
@@ -79,6 +83,20 @@ final class LimitedListsTest extends ApiBench {
                     .toList());
       }
     }
+  }
+
+  @Test
+  void theDomainsAreThoseOfReadableServices() throws IOException {
+    for (String team : List.of("a", "b")) {
+      post(
+          "/services/create",
+          ("{'Name':'%1$s','TaskTemplate':{'ContainerSpec':{'Image':'app'}},'Labels':{'team':'%1$s',"
+                  + "'traefik.enable':'true','traefik.http.routers.%1$s.rule':'Host(`%1$s.example.com`)'}}")
+              .formatted(team));
+    }
+    assertThat(get("/skep/v1/domains").findValuesAsText("domain")).hasSize(2);
+    shown = TEAM;
+    assertThat(get("/skep/v1/domains").findValuesAsText("domain")).containsExactly("a.example.com");
   }
 
   @Test
