@@ -24,7 +24,9 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.node.Maintenance;
 import io.skep.model.spec.node.NodeCondition;
+import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.state.LocalData;
@@ -235,6 +237,35 @@ final class RemedyTest {
     for (String name : List.of("shop", "web", "web.1", "n1")) {
       assertThat(why(name).next()).as(name).isEmpty();
     }
+  }
+
+  @Test
+  void aNodeThatIsDownForItsEngineNeedsThatStarted() {
+    first.powerOff();
+    run(40);
+    MemoryLog log = log();
+    NodeCondition stopped =
+        NodeCondition.Type.ENGINE_UNAVAILABLE.because("Run \"systemctl start docker\".");
+    log.write(
+        "node|" + first.id(),
+        new Recorded<>(swarm.user(), new NodeEvent.NodeConditionsChanged(List.of(stopped))));
+
+    assertThat(new Asking(log, swarm.clock().instant(), Sight.ALL).why("n1").next().getFirst())
+        .startsWith("systemctl start docker  # on n1");
+  }
+
+  @Test
+  void anInterruptedRebootIsResumedAndNotUndoneByHand() {
+    NodeSpec spec =
+        Specs.node("drain", Map.of(Maintenance.LABEL, "true", Maintenance.REBOOT_LABEL, "mark"));
+    long revision = swarm.view().node(first.id()).orElseThrow().value().revision();
+    swarm.log().node(first.id(), new NodeCommand.UpdateNode(spec, revision), swarm.user());
+    run(5);
+    assertThat(why("n1").next().getFirst()).startsWith("skep reboot");
+
+    first.powerOff();
+    run(40);
+    assertThat(why("n1").next().getFirst()).startsWith("skep reboot");
   }
 
   @Test

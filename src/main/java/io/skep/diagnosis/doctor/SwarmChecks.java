@@ -7,6 +7,7 @@ import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
+import io.skep.model.spec.node.Maintenance;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.SwarmView;
@@ -50,6 +51,13 @@ final class SwarmChecks {
     new TreeMap<>(view.nodes())
         .forEach(
             (id, node) -> {
+              if (Maintenance.isOn(node.value().spec())) {
+                checks.add(
+                    Check.warning(
+                        "nodes",
+                        "%s is under maintenance: if \"%s\" was interrupted, run it again."
+                            .formatted(names.apply(id), Maintenance.command(node.value().spec()))));
+              }
               for (NodeCondition each : node.value().conditions()) {
                 String words =
                     "%s on %s: %s".formatted(each.summary(), names.apply(id), each.message());

@@ -8,6 +8,7 @@ import io.skep.entity.node.NodeStatus;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.node.Maintenance;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
@@ -56,12 +57,23 @@ final class NodeRemedies {
     if (isGone(node)) {
       return Stream.concat(Stream.of(join(host)), removal.stream()).toList();
     }
+    if (Maintenance.isOn(node.spec()) && !(node.isReady() && node.isActive())) {
+      return List.of(
+          Maintenance.command(node.spec())
+              + "  # has taken "
+              + host
+              + " out; if it was interrupted, this goes on",
+          "skep doctor  # on " + host + ", if it does not come back");
+    }
     if (!node.isReady() && !HealthVerdict.ofNode(node, 0).isTroubled()) {
       return List.of("docker node ls  # shows when the change is over");
     }
     if (!node.isReady()) {
       return List.of(
-          "skep doctor  # on " + host + ", if its daemon runs",
+          node.conditions().isEmpty()
+              ? "skep doctor  # on " + host + ", if its daemon runs"
+              : HostRemedies.of(node.conditions().getFirst().message(), host)
+                  + ", if its daemon runs",
           "systemctl start skep  # on "
               + host
               + ", if it does not; for a lost host, see docs/backup.md");

@@ -1,5 +1,6 @@
 package io.skep.membership.hosts;
 
+import io.skep.model.spec.node.Maintenance;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param availability the one that the node gets back after its drain
  */
 public record RebootMark(Instant began, String boot, String availability) {
-  public static final String LABEL = "io.skep.reboot";
+  public static final String LABEL = Maintenance.REBOOT_LABEL;
 
   /** A later command is a new wish, and reboots every host that it names. */
   private static final Duration MAX_RESUME_AGE = Duration.ofDays(1);
