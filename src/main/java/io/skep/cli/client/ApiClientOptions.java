@@ -72,9 +72,14 @@ public final class ApiClientOptions {
    * @param name empty if they name none
    */
   public void followFiles(String name) {
+    Optional<String> ofDirectory = contextName();
     ofFiles = name;
     if (!name.isEmpty()) {
       choice().requireProjectContext();
+    } else if (!contextName().equals(ofDirectory)) {
+      throw new CommandFailed(
+          "this directory is for the context %s, but the files have no %s (expected: that key, or --context)"
+              .formatted(ofDirectory.orElse(""), ProjectContext.KEY));
     }
   }
 
