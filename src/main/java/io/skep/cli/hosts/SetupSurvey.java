@@ -62,8 +62,8 @@ final class SetupSurvey implements AutoCloseable {
         notes.add("Left out: " + failure.getMessage());
       }
     }
-    List<HostFacts> facts = Waiting.sideBySide(reached, RemoteHost::inspect);
-    IntStream.range(0, reached.size()).forEach(i -> found.put(reached.get(i), facts.get(i)));
+    List<HostFacts> inspected = Waiting.sideBySide(reached, RemoteHost::inspect);
+    IntStream.range(0, reached.size()).forEach(i -> found.put(reached.get(i), inspected.get(i)));
     findSwarm();
     Swarm present = swarm;
     if (known != null && (present == null || !present.id().equals(known.swarm()))) {
@@ -79,6 +79,15 @@ final class SetupSurvey implements AutoCloseable {
                 .strip());
       }
     }
+    found.forEach(
+        (host, facts) -> {
+          if (!named.contains(host.address()) && !facts.has(HostFacts.NODE)) {
+            notes.add(
+                "Left out: "
+                    + host.login()
+                    + ": it has left the swarm, or its Docker or Skep does not answer");
+          }
+        });
     // A host that has left the swarm joins only if it is named, and a new login replaces the old.
     Set<String> boots =
         found.entrySet().stream()

@@ -129,7 +129,7 @@ public final class RootShell implements AutoCloseable {
       password = "";
       disconnect();
       throw new IOException(
-          "%s cannot become root: %s (expected: root, or a user with sudo)"
+          "%s cannot become root: %s (expected: root, or a user with sudo; a password needs a terminal)"
               .formatted(user, trial.err()));
     }
   }

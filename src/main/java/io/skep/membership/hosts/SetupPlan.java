@@ -241,7 +241,7 @@ public record SetupPlan(
             case "locked" -> "its swarm is locked; run docker swarm unlock there";
             default ->
                 "it is a node of another swarm, or of one whose managers were not named or do not"
-                    + " answer; name a manager of its swarm too, or leave this host out";
+                    + " answer; name its context or a manager of its swarm, or leave this host out";
           });
     }
     List<String> faults = new ArrayList<>(HostChecks.of(host, request.wantsProxy()));
