@@ -4,6 +4,7 @@ import io.skep.model.Spelling;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Adds to the error for an unknown service, stack or node the name that was probably meant. */
 public final class NameHints {
@@ -49,13 +50,14 @@ public final class NameHints {
   }
 
   private static String forService(KnownServices known, String name) {
-    return known.ofStack(name).stream()
-        .findFirst()
-        .map(
-            first ->
-                "; %s is a stack, so name one of its services, such as %s"
-                    .formatted(name, first.name()))
-        .orElseGet(() -> hint(name, known.meantService(name)));
+    String some =
+        known.ofStack(name).stream()
+            .limit(3)
+            .map(it -> it.name())
+            .collect(Collectors.joining(" or "));
+    return some.isEmpty()
+        ? hint(name, known.meantService(name))
+        : "; %s is a stack, so name one of its services, such as %s".formatted(name, some);
   }
 
   private static String forNode(ApiClient client, String name) {
