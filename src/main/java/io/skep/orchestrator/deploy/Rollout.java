@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.Operation;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Action;
 import io.skep.entity.deployment.ServiceStep.Version;
@@ -21,6 +22,7 @@ import io.skep.model.Default;
 import io.skep.model.DeploymentId;
 import io.skep.model.Sealed;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
@@ -231,7 +233,13 @@ public record Rollout(
     if (step.stops()) {
       return Optional.of(ofStop(step, service));
     }
-    if (!Schedule.isAsked(service.spec()) || isAwaited(step)) {
+    // Whoever asks for a backup now relies on its outcome.
+    boolean isAskedBackup =
+        deployment.spec().operation() == Operation.RESTART
+            && step.changes()
+            && !source.back()
+            && BackupLabels.isBackup(service.spec());
+    if (!Schedule.isAsked(service.spec()) || isAwaited(step) || isAskedBackup) {
       return Optional.of(watch(step).readiness());
     }
     return Optional.of(
