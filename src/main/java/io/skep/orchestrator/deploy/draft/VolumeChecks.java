@@ -9,6 +9,7 @@ import io.skep.model.SlotData;
 import io.skep.model.data.CopyState;
 import io.skep.model.inventory.Inventories;
 import io.skep.model.spec.AnonymousVolumes;
+import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
@@ -228,7 +229,8 @@ record VolumeChecks(
   }
 
   private Optional<String> split(String volume) {
-    List<ServiceSpec> users = users(volume);
+    List<ServiceSpec> users =
+        users(volume).stream().filter(it -> !BackupLabels.isBackup(it)).toList();
     return users.size() > 1 && users.stream().flatMap(this::possibleNodes).distinct().count() > 1
         ? Optional.of(
             "%s use the volume %s, but each node has its own; constrain them to one node to share files"
