@@ -3,7 +3,7 @@ services:
     build: {context: ../backup, args: {BASE: "postgres:15"}}
     volumes: ["db:/data:ro"]
     environment:
-      RESTIC_REPOSITORY: ${BACKUP_REPOSITORY}
+      RESTIC_REPOSITORY: ${BACKUP_REPOSITORY:?}
       BACKUP_NAME: notes-db
       PGHOST: db
       PGUSER: notes
@@ -13,7 +13,7 @@ services:
       db: {condition: service_healthy}
     deploy:
       mode: replicated-job
-      restart_policy: {condition: on-failure, delay: 5m, max_attempts: 2}
+      restart_policy: {condition: on-failure, delay: 10s, max_attempts: 2}
       labels:
         io.skep.cron: "30 2 * * *"
         io.skep.backup: "true"

@@ -36,7 +36,8 @@ final class BackupRecipeTest {
           deploy: {placement: {constraints: [node.role == worker]}}
         s3:
           image: rclone
-          command: serve s3 --addr :9000 --auth-key id,secret /tmp
+          command: serve s3 --addr :9000 --auth-key access,secret12 /tmp
+          networks: {default: {aliases: [storage]}}
           deploy: {placement: {constraints: [node.role == manager]}}
       volumes:
         uploads:
@@ -52,23 +53,26 @@ final class BackupRecipeTest {
     try (Swarm started = Swarm.start("restic", 3)) {
       swarm = started;
       writeProject();
-      deploy("-c compose.yaml").orThrow();
-      Ran empty = deploy("-c compose.yaml -c backup.yaml");
-      assertThat(empty.out() + empty.err()).contains("/data is empty");
-
+      deploy("-c compose.yaml -c backup.yaml shop").orThrow();
       inWeb("cd /uploads; echo one >a.txt; chown 33 . a.txt; chmod 750 .; ln -s a.txt link");
-      deploy("-c compose.yaml -c backup.yaml").orThrow();
-      String first = awaitBackupAfter("");
+      skep("restart --yes shop_backup");
       String older = inWeb(LISTING);
       String snapshot =
           skep("run -n shop_backup -- volume-backup list")
-              .replaceFirst("(?s).*?\n([0-9a-f]{8}) .*", "$1");
+              .replaceFirst("(?s).*\n([0-9a-f]{8}) .*", "$1");
 
       skep("data move --yes shop_web");
       inWeb("echo two >/uploads/b.txt");
       skep("restart --yes shop_backup");
-      awaitBackupAfter(first);
       String latest = inWeb(LISTING);
+
+      // A copy of the stack uses the same repository and name.
+      Files.writeString(
+          project.resolve("copy.yaml"),
+          "services: {s3: {deploy: {replicas: 0}}, backup: {networks: [shop]}}\n"
+              + "networks: {shop: {external: true, name: shop_default}}");
+      deploy("-c compose.yaml -c backup.yaml -c copy.yaml staging").orThrow();
+      swarm.docker(0).ok("stack", "rm", "staging");
 
       String lost = volume().at("/node/name").asText();
       swarm.lan().isolate(lost);
@@ -79,12 +83,21 @@ final class BackupRecipeTest {
       assertThat(skep("data restore --yes shop_web")).contains("runs with the restored data");
       assertThat(inWeb(LISTING)).isEqualTo(latest).contains("two");
 
+      swarm.docker(0).ok("node", "rm", "--force", lost);
       skep("stop --yes shop_web");
+      Ran unclear = run("skep data restore --yes shop_web");
+      assertThat(unclear.exit()).isOne();
+      assertThat(unclear.out()).contains("add the ID of a snapshot");
       assertThat(skep("data restore --yes shop_web " + snapshot))
           .contains("old copy", "when you start it");
       skep("start --yes shop_web");
       assertThat(inWeb(LISTING)).isEqualTo(older).contains("a.txt 33");
       skep("health shop_web");
+
+      inWeb("rm /uploads/*");
+      Ran emptied = run("skep restart --yes shop_backup");
+      assertThat(emptied.exit()).isNotZero();
+      assertThat(emptied.out() + emptied.err()).contains("/data is empty, but has had files");
     }
   }
 
@@ -96,13 +109,13 @@ final class BackupRecipeTest {
         project.resolve("backup.yaml"),
         readme
             .replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1")
-            .replace("https://s3.example.com", "http://s3:9000"));
+            .replace("https://s3.example.com", "http://storage:9000"));
     Files.writeString(project.resolve("compose.yaml"), APPLICATION);
     // As an editor on Windows saves them.
     Files.writeString(project.resolve("backup-password"), "\uFEFFpassword\r\n");
     Files.writeString(
         project.resolve("backup-s3-credentials"),
-        "\uFEFF[default]\r\naws_access_key_id = id\r\naws_secret_access_key = secret\r\n");
+        "\uFEFF[default]\r\naws_access_key_id = access\r\naws_secret_access_key = secret12\r\n");
     Ran.of(List.of("cp", "-r", "deploy/example/backup", project.toString())).orThrow();
   }
 
@@ -120,8 +133,8 @@ final class BackupRecipeTest {
     return run("skep " + arguments).orThrow();
   }
 
-  private Ran deploy(String files) {
-    return run("skep deploy --build --yes " + files + " shop");
+  private Ran deploy(String arguments) {
+    return run("skep deploy --build --yes " + arguments);
   }
 
   private String inWeb(String script) {
@@ -130,14 +143,8 @@ final class BackupRecipeTest {
 
   private JsonNode volume() throws IOException {
     return PlainJson.MAPPER
-        .readTree(swarm.daemon(0).skep("data", "volumes", "--json", "--no-sizes").orThrow())
+        .readTree(
+            swarm.daemon(0).skep("data", "volumes", "--json", "--no-sizes", "shop_web").orThrow())
         .at("/volumes/0");
-  }
-
-  private String awaitBackupAfter(String earlier) {
-    return await()
-        .until(
-            () -> volume().path("lastBackup").asText(),
-            time -> !time.isEmpty() && !time.equals(earlier));
   }
 }

@@ -24,6 +24,7 @@ import io.skep.state.LocalData;
 import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.VolumeBackups;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +94,9 @@ final class Assignment {
             new LocalData(view).kept().withAdopted(task),
             task.slot(),
             node,
-            networks.local(withDefaults(task.spec(), view.cluster())),
+            networks.local(
+                withDefaults(
+                    new VolumeBackups(new LocalData(view)).specOn(task, node), view.cluster())),
             shortened(task.endpoint()),
             task.resources(),
             task.desired(),

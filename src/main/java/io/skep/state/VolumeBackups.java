@@ -2,11 +2,15 @@ package io.skep.state;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.LastBackup;
 import io.skep.model.data.SlotUse;
 import io.skep.model.data.VolumeRecord;
 import io.skep.model.spec.BackupLabels;
+import io.skep.model.spec.TaskSpec;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +47,24 @@ public record VolumeBackups(LocalData data) {
         .flatMap(_ -> sourceOf(task))
         .map(Source::volume)
         .filter(volume -> !data.node(volume.host()).equals(task.nodeId()));
+  }
+
+  /** Returns the spec with which a task runs on a node. A backup learns which data it has there. */
+  public TaskSpec specOn(Task task, NodeId node) {
+    if (!"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
+        || OneOff.is(task.serviceId())) {
+      return task.spec();
+    }
+    return since(
+            BackupLabels.volumes(task.spec()).stream()
+                .flatMap(name -> data.find(node, name).stream()))
+        .map(time -> BackupLabels.withVariable(task.spec(), BackupLabels.DATA_SINCE, time))
+        .orElse(task.spec());
+  }
+
+  /** Returns since when all of these volumes have had their data. */
+  public static Optional<Instant> since(Stream<VolumeRecord> volumes) {
+    return volumes.flatMap(record -> Stream.ofNullable(record.dataSince())).max(Instant::compareTo);
   }
 
   /** Returns the slots that need a volume, without the jobs among them. */

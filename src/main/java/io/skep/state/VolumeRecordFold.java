@@ -28,6 +28,7 @@ import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,16 +47,19 @@ final class VolumeRecordFold {
   private static final int MAX_UNUSED = 5_000;
 
   private final long index;
+  private final Instant time;
   private SwarmView view;
 
-  private VolumeRecordFold(SwarmView view, long index) {
+  private VolumeRecordFold(SwarmView view, long index, Instant time) {
     this.view = view;
+    this.time = time;
     this.index = index;
   }
 
   /** Returns the view with the records that follow from an event of any entity. */
   static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
-    VolumeRecordFold fold = new VolumeRecordFold(after, logged.index());
+    VolumeRecordFold fold =
+        new VolumeRecordFold(after, logged.index(), logged.recorded().meta().time());
     switch (logged.recorded().event()) {
       case TaskEvent.TaskStatusChanged(TaskStatus status) when DataHomes.hasStarted(status) ->
           after
@@ -96,8 +100,13 @@ final class VolumeRecordFold {
 
   private void put(VolumeRecord record) {
     if (!record.equals(view.shared().localVolumes().named(record.name()).get(record.host().id()))) {
-      change(records -> records.with(record.at(index)));
+      change(
+          records -> records.with((record.dataSince() == null ? asNew(record) : record).at(index)));
     }
+  }
+
+  private VolumeRecord asNew(VolumeRecord record) {
+    return record.withHistory(time, null);
   }
 
   private void remove(VolumeRecord record) {
@@ -163,7 +172,7 @@ final class VolumeRecordFold {
         .flatMap(name -> data().find(node, name).stream())
         .filter(record -> !record.state().isLost())
         .toList()
-        .forEach(record -> put(record.backedUpBy(backup)));
+        .forEach(record -> put(record.withHistory(record.dataSince(), backup)));
   }
 
   /** Notes the user of a volume, and the copies that its slot has left for this one. */
@@ -323,14 +332,21 @@ final class VolumeRecordFold {
     VolumeRecord.Content was = record.content();
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
-        put(
+        VolumeRecord next =
             record
                 .with(was.with(seen.id(), seen.state(), ""))
                 .mapUsers(
                     user ->
                         data().isCurrent(record, user)
                             ? rebound(user.with(lossAfter(seen, before, user.loss())))
-                            : user));
+                            : user);
+        // A slot with an open loss keeps the backup of its earlier data, which a restore needs.
+        boolean startsAfresh =
+            !was.lastId().isEmpty()
+                && !was.lastId().equals(seen.id())
+                && !was.isFormer(seen.id())
+                && next.users().stream().allMatch(user -> user.loss() == Loss.NONE);
+        put(startsAfresh ? asNew(next) : next);
       }
       case DataEvent.VolumeLost lost ->
           put(record.with(was.with(was.id(), lost.state(), lost.movedTo())));
@@ -409,7 +425,7 @@ final class VolumeRecordFold {
               .orElse(record);
       put(
           record
-              .backedUpBy(source.lastBackup())
+              .withHistory(source.dataSince(), source.lastBackup())
               .with(VolumeRecord.Content.of(CopyState.FILLED))
               .with(user)
               .madeCurrentAt(index)

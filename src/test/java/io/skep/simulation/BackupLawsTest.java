@@ -26,6 +26,7 @@ import io.skep.state.LocalData;
 import io.skep.state.VolumeBackups;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -206,6 +207,9 @@ final class BackupLawsTest {
     lost.node.powerOff();
     swarm.run(Duration.ofMinutes(10));
     assertThat(running()).isEmpty();
+    assertThat(variables())
+        .containsEntry(BackupLabels.DATA_SINCE, current().dataSince().toString())
+        .containsEntry(BackupLabels.DATA_PRESENT, "false");
 
     startRestore();
     finishRestore();
@@ -220,6 +224,41 @@ final class BackupLawsTest {
     assertThat(home().volumes().get(VOLUME).rows).containsAll(repository);
     assertThat(lacksBackup()).isFalse();
     assertThat(DataFault.of(swarm.view(), "db")).isEmpty();
+  }
+
+  private Map<String, String> variables() {
+    return ((BackupRestore.Plan) restore().plan(1L, null)).variables();
+  }
+
+  @Test
+  void aFreshVolumeWithTheSameNameHasNoBackup() {
+    begin(1, 1);
+    backUp();
+    pass(8);
+    Instant since = current().dataSince();
+    HostDisk host = home();
+    for (String name : List.of("db", "backup")) {
+      swarm
+          .users()
+          .service(
+              swarm.view().serviceNamed(name).orElseThrow(),
+              new ServiceCommand.RemoveService(),
+              swarm.user());
+    }
+    pass(20);
+    host.volumes().remove(VOLUME);
+    repository = Set.of();
+    db = deploy(Specs.replicated("db", 1).image(Images.GOOD).mounting(Specs.volume(VOLUME)));
+    pass(20);
+
+    assertThat(running()).hasSize(1);
+    assertThat(current().lastBackup()).isNull();
+    assertThat(current().dataSince()).isAfter(since);
+    backUp();
+    pass(8);
+    assertThat(variables())
+        .containsEntry(BackupLabels.DATA_SINCE, current().dataSince().toString())
+        .containsEntry(BackupLabels.DATA_PRESENT, "true");
   }
 
   @Test
@@ -268,6 +307,7 @@ final class BackupLawsTest {
     begin(seed, 1);
     backUp();
     pass(8);
+    Instant since = current().dataSince();
     Chance chance = new Chance(Seeds.generator(seed));
     for (int step = 0; step < 16; step++) {
       int number = chance.below(3);
@@ -293,6 +333,7 @@ final class BackupLawsTest {
       pass(15);
     }
     assertThat(running()).as(() -> swarm.trace().toString()).hasSize(1);
+    assertThat(current().dataSince()).isNotNull().isEqualTo(since);
     Replay.check(swarm.log().log(), swarm.view(), false);
   }
 

@@ -142,6 +142,8 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
             .put("node", plan.node().value())
             .put("setsDataAside", plan.setsDataAside());
     BackupLabels.restoreCommand(plan.job().spec()).forEach(json.putArray("command")::add);
+    Optional.ofNullable(plan.lastBackup())
+        .ifPresent(time -> json.put("lastBackup", time.toString()));
     plan.effects().forEach(json.putArray("effects")::add);
     run.ifPresent(
         id -> {

@@ -26,6 +26,7 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -99,6 +100,7 @@ final class RestoreCommand implements Callable<Integer> {
         text.println("An earlier restore is not finished, and this one goes on with it.");
       }
       plan.path("effects").forEach(effect -> text.println(effect.asText()));
+      text.println(whichBackup(plan));
       if (!consent.isGiven("Restore?", InScript.ASKS_OR_FAILS)) {
         options.print(spec, plan, _ -> {});
         return 0;
@@ -116,6 +118,22 @@ final class RestoreCommand implements Callable<Integer> {
       }
       return finish(api, target, start(api, plan, command));
     }
+  }
+
+  private String whichBackup(JsonNode plan) {
+    String rest = " What was written after that backup is not in it.";
+    if (!arguments.isEmpty()) {
+      return "The backup is the one that you have named: "
+          + PlainText.line(String.join(" ", arguments))
+          + "."
+          + rest;
+    }
+    return plan.has("lastBackup")
+        ? "The last backup began at "
+            + Instant.parse(plan.path("lastBackup").asText()).truncatedTo(ChronoUnit.SECONDS)
+            + "."
+            + rest
+        : "This swarm has no record of a backup of these data.";
   }
 
   /** A restore with the paths of its last step and of its plan, and the plan that was confirmed. */

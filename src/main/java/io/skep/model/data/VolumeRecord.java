@@ -2,6 +2,7 @@ package io.skep.model.data;
 
 import io.skep.model.DataHost;
 import io.skep.model.Immutable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param owner the labels of the service that has used it last, by which rights are judged
  * @param currentSince the index of the event that has last made it a slot's current copy
  * @param version the index of the last event that has changed this record
+ * @param dataSince when the swarm first saw these data. A move or a restore keeps it, so it tells
+ *     their backups from those of other data under the same name. Null until the record is stored.
  * @param lastBackup null if no job has backed up these data
  */
 public record VolumeRecord(
@@ -28,6 +31,7 @@ public record VolumeRecord(
     Map<String, String> owner,
     long currentSince,
     long version,
+    @Nullable Instant dataSince,
     @Nullable LastBackup lastBackup) {
 
   /**
@@ -104,7 +108,7 @@ public record VolumeRecord(
   /** Returns the record of a volume of which nothing is known yet. */
   public static VolumeRecord of(String name, DataHost host) {
     return new VolumeRecord(
-        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null);
+        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null, null);
   }
 
   public CopyState state() {
@@ -123,7 +127,7 @@ public record VolumeRecord(
 
   public VolumeRecord with(Content next) {
     return new VolumeRecord(
-        name, host, original, next, users, owner, currentSince, version, lastBackup);
+        name, host, original, next, users, owner, currentSince, version, dataSince, lastBackup);
   }
 
   /** Returns the record with this user in place of the same one, or as a new one. */
@@ -138,7 +142,7 @@ public record VolumeRecord(
 
   public VolumeRecord withUsers(List<SlotUse> next) {
     return new VolumeRecord(
-        name, host, original, content, next, owner, currentSince, version, lastBackup);
+        name, host, original, content, next, owner, currentSince, version, dataSince, lastBackup);
   }
 
   /** Returns the record with each user changed by a function. */
@@ -148,12 +152,12 @@ public record VolumeRecord(
 
   public VolumeRecord ownedBy(Map<String, String> labels) {
     return new VolumeRecord(
-        name, host, original, content, users, labels, currentSince, version, lastBackup);
+        name, host, original, content, users, labels, currentSince, version, dataSince, lastBackup);
   }
 
   public VolumeRecord on(DataHost next) {
     return new VolumeRecord(
-        name, next, original, content, users, owner, currentSince, version, lastBackup);
+        name, next, original, content, users, owner, currentSince, version, dataSince, lastBackup);
   }
 
   /** Returns the record of the volume that has got this one's files under another name. */
@@ -167,21 +171,23 @@ public record VolumeRecord(
         owner,
         currentSince,
         version,
+        dataSince,
         lastBackup);
   }
 
   public VolumeRecord madeCurrentAt(long index) {
     return new VolumeRecord(
-        name, host, original, content, users, owner, index, version, lastBackup);
+        name, host, original, content, users, owner, index, version, dataSince, lastBackup);
   }
 
   public VolumeRecord at(long index) {
     return new VolumeRecord(
-        name, host, original, content, users, owner, currentSince, index, lastBackup);
+        name, host, original, content, users, owner, currentSince, index, dataSince, lastBackup);
   }
 
-  public VolumeRecord backedUpBy(@Nullable LastBackup backup) {
+  /** Returns the record of data that began at a time, and have this backup. */
+  public VolumeRecord withHistory(@Nullable Instant since, @Nullable LastBackup backup) {
     return new VolumeRecord(
-        name, host, original, content, users, owner, currentSince, version, backup);
+        name, host, original, content, users, owner, currentSince, version, since, backup);
   }
 }

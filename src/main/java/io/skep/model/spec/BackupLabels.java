@@ -22,6 +22,12 @@ public final class BackupLabels {
   /** On the one-off task of a restore: the slot whose volumes it fills, such as {@code db.1}. */
   public static final String RESTORES = "io.skep.run.restores";
 
+  /** The variable with the time since which the data exist; it is the same in all their backups. */
+  public static final String DATA_SINCE = "SKEP_DATA_SINCE";
+
+  /** The variable of a restore that is {@code true} if the slot still has its data. */
+  public static final String DATA_PRESENT = "SKEP_DATA_PRESENT";
+
   private static final String RESTORED = ".restored-";
 
   private BackupLabels() {}
@@ -95,6 +101,21 @@ public final class BackupLabels {
       }
     }
     return job.withContainer(container -> container.withMounts(mounts));
+  }
+
+  /** Returns a task with one more variable. */
+  public static TaskSpec withVariable(TaskSpec task, String name, Object value) {
+    return task.withContainer(
+        own ->
+            own.expanded(
+                own.hostname(),
+                Stream.concat(
+                        Stream.ofNullable(own.env())
+                            .flatMap(List::stream)
+                            .filter(it -> !it.startsWith(name + "=")),
+                        Stream.of(name + "=" + value))
+                    .toList(),
+                own.mounts()));
   }
 
   /** Returns why the labels of a service have no effect. */

@@ -18,12 +18,14 @@ import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.VolumeBackups;
-import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -48,6 +50,8 @@ public record BackupRestore(LocalData data, Service service) {
    * @param slot the name of the slot, such as {@code db.1}
    * @param jobSlot the slot of the job that has backed up this one
    * @param setsDataAside whether the slot can reach its present data, and so loses newer writes
+   * @param lastBackup when the last backup of these data began; null if there is no record of one
+   * @param variables those of the restore command; see {@link BackupLabels#DATA_SINCE}
    */
   public record Plan(
       String slot,
@@ -56,6 +60,8 @@ public record BackupRestore(LocalData data, Service service) {
       long jobSlot,
       NodeId node,
       boolean setsDataAside,
+      @Nullable Instant lastBackup,
+      Map<String, String> variables,
       List<String> effects)
       implements Outcome {}
 
@@ -120,13 +126,27 @@ public record BackupRestore(LocalData data, Service service) {
             last.map(LastBackup::slot).orElse(job.spec().isGlobal() ? 0 : slot - 1),
             node,
             setsDataAside,
-            effects(slot, current, job, last, node));
+            last.map(LastBackup::startedAt).orElse(null),
+            variables(current, last.isPresent()),
+            effects(slot, current, job, node));
       }
       obstacles.add(data.host(node).hostname() + ": " + obstacle);
     }
     return new Refused(
         "%s cannot be restored on %s"
             .formatted(name(slot), obstacles.stream().limit(3).collect(Collectors.joining("; "))));
+  }
+
+  private Map<String, String> variables(List<VolumeRecord> current, boolean isBackedUp) {
+    boolean isPresent = current.stream().allMatch(it -> isOnLiveNode(it) && !it.state().isLost());
+    String since =
+        VolumeBackups.since(current.stream())
+            .filter(_ -> isBackedUp)
+            .map(Instant::toString)
+            .orElse("");
+    return new TreeMap<>(
+        Map.of(
+            BackupLabels.DATA_SINCE, since, BackupLabels.DATA_PRESENT, String.valueOf(isPresent)));
   }
 
   private DataRepairs repairs() {
@@ -158,12 +178,14 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   private boolean isInReach(VolumeRecord record) {
-    return record.state().needsProtection()
-        && !record.state().isLost()
-        && data.view()
-            .node(data.node(record.host()))
-            .filter(it -> !it.value().isDown())
-            .isPresent();
+    return record.state().needsProtection() && !record.state().isLost() && isOnLiveNode(record);
+  }
+
+  private boolean isOnLiveNode(VolumeRecord record) {
+    return data.view()
+        .node(data.node(record.host()))
+        .filter(it -> !it.value().isDown())
+        .isPresent();
   }
 
   /** Returns why a node cannot run the job's command and then the slot; empty if it can. */
@@ -175,8 +197,7 @@ public record BackupRestore(LocalData data, Service service) {
     return turn(slot, node, "planned").refusal().replaceFirst("^.* cannot return to [^:]*: ", "");
   }
 
-  private List<String> effects(
-      long slot, List<VolumeRecord> current, Service job, Optional<LastBackup> last, NodeId node) {
+  private List<String> effects(long slot, List<VolumeRecord> current, Service job, NodeId node) {
     List<String> effects = new ArrayList<>();
     effects.add(
         "%s restores %s on %s, and %s then starts there."
@@ -188,12 +209,6 @@ public record BackupRestore(LocalData data, Service service) {
                     .collect(Collectors.joining(" and ")),
                 data.host(node).hostname(),
                 name(slot)));
-    effects.add(
-        last.map(
-                it ->
-                    "The last backup began at %s. What was written after that is not in it."
-                        .formatted(it.startedAt().truncatedTo(ChronoUnit.SECONDS)))
-            .orElse("This swarm has no record of a backup of these data."));
     current.stream()
         .filter(record -> record.state().needsProtection() && !record.state().isLost())
         .forEach(

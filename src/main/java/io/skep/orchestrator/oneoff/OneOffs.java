@@ -88,6 +88,9 @@ public final class OneOffs {
       case BackupRestore.Plan plan -> {
         labels.put(BackupLabels.RESTORES, plan.slot());
         TaskSpec usual = OneOffSpec.of(service.spec(), run, plan.node());
+        for (Map.Entry<String, String> each : plan.variables().entrySet()) {
+          usual = BackupLabels.withVariable(usual, each.getKey(), each.getValue());
+        }
         yield created(
             owner,
             id,

@@ -189,6 +189,7 @@ components:
         job: { type: string, description: the name of the backup job }
         node: { type: string, description: the ID of the node on which to restore }
         command: { type: array, items: { type: string }, description: the job's restore command }
+        lastBackup: { type: string, format: date-time, description: "when the last backup of these data began, if there is a record of one" }
         setsDataAside: { type: boolean, description: "the slot has intact data, and would stop using them" }
         effects: { type: array, items: { type: string }, description: "in sentences, with what is lost" }
         run:
