@@ -30,7 +30,7 @@ final class EmulatedSetup {
               dpkg --purge docker.io docker-cli containerd runc wireguard-tools
               rm -f /etc/apt/sources.list.d/*
               echo 'deb [trusted=yes] file:/srv/mirror ./' >/etc/apt/sources.list
-              echo '%s' >>/root/.ssh/authorized_keys
+              { echo; echo '%1$s'; } >>/root/.ssh/authorized_keys
               mkdir -p /etc/docker
               echo '{"registry-mirrors": ["http://%2$s"], "insecure-registries": ["%2$s"]}' >/etc/docker/daemon.json
               ! command -v dockerd
