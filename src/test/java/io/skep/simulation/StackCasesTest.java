@@ -117,6 +117,19 @@ final class StackCasesTest {
     assertThat(bench.draft(once.replace("job:1", "ends:1")).changes().any()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mode: replicated",
+        "mode: replicated-job",
+        "mode: replicated-job, labels: {io.skep.cron: '@daily'}"
+      })
+  void aRestartAfterTheTimeoutIsNotWaitedFor(String deploy) {
+    String services = "a: {image: 'crash:1', deploy: {%s, restart_policy: {delay: 15m}}}";
+    assertThat(bench.end(bench.start(bench.draft(services.formatted(deploy)))).failure().reason())
+        .contains("its restart delay is longer than the timeout of 120 s");
+  }
+
   @Test
   void contentsGetVersionsOfWhichPruningLeavesFive() {
     String services = "a: {image: 'web:1', configs: [{source: c}]}";

@@ -90,6 +90,7 @@ final class ServiceWatch {
     }
     return relapse()
         .or(this::overdue)
+        .or(this::lateRestart)
         .orElseGet(() -> service.spec().runsToCompletion() ? ofJob() : ofService());
   }
 
@@ -255,6 +256,20 @@ final class ServiceWatch {
                                 isContainerStarting(task) ? "not healthy" : task.state(),
                                 deployment.spec().timeoutSeconds()),
                         obstacle())));
+  }
+
+  /** A restart that is not due before the timeout counts as a failure at once. */
+  private Optional<Readiness> lateRestart() {
+    return starting()
+        .filter(task -> isRecent(task) && lastFailure().isPresent())
+        .filter(task -> task.notBefore() != null && task.notBefore().isAfter(timeout(task)))
+        .findFirst()
+        .map(
+            _ ->
+                byLastFailure(
+                    State.FAILED,
+                    "a task has failed, and its restart delay is longer than the timeout of %d s"
+                        .formatted(deployment.spec().timeoutSeconds())));
   }
 
   private Stream<Task> starting() {
