@@ -90,6 +90,8 @@ public final class TryUpkeep {
       step("Add the backup", true, this::addBackup);
       step("Reboot all hosts", false, this::reboot);
       requireNotes(Instant.now());
+      resumeReboot();
+      refuseFilesWithoutContext();
       step("Destroy the database's host, and restore", false, this::loseDatabase);
       step("Replace that host", true, this::replaceManager);
       step("Destroy the proxy's host", false, this::loseProxy);
@@ -166,6 +168,29 @@ public final class TryUpkeep {
     laptop.type("skep health --services");
   }
 
+  private void resumeReboot() {
+    String interrupted =
+        laptop.type(
+            """
+            skep reboot --yes host4 &
+            until skep api GET /nodes | grep -q io.skep.maintenance; do kill -0 $!; done
+            kill $!; wait $! || true
+            skep doctor || true
+            """);
+    assertThat(interrupted).contains("Interrupted. Run this", "host4 is under maintenance");
+    laptop.type("skep reboot --yes");
+    assertThat(laptop.run("skep api GET /nodes").orThrow())
+        .doesNotContain("io.skep.reboot", "io.skep.maintenance", "drain");
+  }
+
+  private void refuseFilesWithoutContext() {
+    assertThat(
+            laptop
+                .run("echo 'services: {a: {image: busybox}}' | skep deploy --yes -c - other")
+                .err())
+        .contains("this directory is for the context prod");
+  }
+
   private void loseDatabase() {
     Instant saved = Instant.now();
     laptop.type("skep restart --yes notes_backup");
@@ -188,7 +213,7 @@ public final class TryUpkeep {
 
   /** The fourth host takes the place of a lost manager. */
   private void replaceManager() {
-    type("skep setup --yes --remove " + lost);
+    assertThat(type("skep setup --yes --remove " + lost)).contains("Left out: root@");
     assertThat(
             laptop
                 .type("docker --context prod node ls")

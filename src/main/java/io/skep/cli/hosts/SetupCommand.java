@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerConfig;
 import io.skep.cli.client.ProjectContext;
+import io.skep.cli.client.ResumeHint;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
@@ -212,7 +213,7 @@ public final class SetupCommand implements Callable<Integer> {
       options.print(spec, json, _ -> {});
       return 0;
     }
-    try {
+    try (ResumeHint _ = new ResumeHint(text)) {
       SetupRun run = new SetupRun(plan, survey, packages, context, text);
       Managers swarm = run.run();
       run.checkNetwork(swarm);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerConfig;
+import io.skep.cli.client.ResumeHint;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.deploy.OperationCommand;
 import io.skep.membership.hosts.ListedNode;
@@ -193,7 +194,7 @@ final class Upkeep implements AutoCloseable {
         return;
       }
       ListedNode node = rest.getFirst();
-      try {
+      try (ResumeHint _ = new ResumeHint(out)) {
         one(node, work, finish);
       } catch (CommandFailed failure) {
         throw new CommandFailed(

@@ -11,6 +11,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
+import io.skep.cli.client.ResumeHint;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.consent.Consent.InScript;
 import io.skep.model.Feature;
@@ -144,7 +145,9 @@ final class RestoreCommand implements Callable<Integer> {
     String name = target.plan().path("slot").asText();
     consent.text().println("Restoring the volumes of " + name);
     consent.text().flush();
-    awaitFilled(api, run, name);
+    try (ResumeHint _ = new ResumeHint(consent.text())) {
+      awaitFilled(api, run, name);
+    }
     if (!target.plan().path("setsDataAside").asBoolean()
         && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
       throw new CommandFailed(
