@@ -98,6 +98,16 @@ final class BackupRecipeTest {
       Ran emptied = run("skep restart --yes shop_backup");
       assertThat(emptied.exit()).isNotZero();
       assertThat(emptied.out() + emptied.err()).contains("/data is empty, but has had files");
+
+      swarm.docker(0).ok("stack", "rm", "shop");
+      int home = lost.equals(swarm.host(1).name()) ? 2 : 1;
+      await()
+          .until(() -> swarm.host(home).docker().run("volume", "rm", "shop_uploads").exit() == 0);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(skep("data volumes"))
+                      .doesNotContainPattern("(?m)^shop_uploads .*filled"));
     }
   }
 
