@@ -34,7 +34,7 @@ systemctl --quiet mask timers.target getty.target systemd-logind.service ipvsadm
 
 system=linux-image-cloud-amd64,linux-sysctl-defaults,tiny-initramfs,systemd-sysv,udev,dbus,apparmor
 networks=systemd-resolved,network-manager,firewalld,openssh-server
-engine=docker.io,docker-cli,iproute2,iptables,nftables,wireguard-tools
+engine=docker.io,docker-cli,ca-certificates,iproute2,iptables,nftables,wireguard-tools
 mmdebstrap --quiet --variant=apt --format=directory --architectures=amd64 \
   --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*/*' \
   --include="$system,$networks,$engine,procps,busybox,socat,conntrack,ipvsadm" \
