@@ -44,6 +44,7 @@ final class Laptop implements AutoCloseable {
           "busybox");
 
   private static final int REGISTRY_PORT = 5000;
+  private static final int APT_PORT = 8080;
 
   /** Needs the variables {@code own} and {@code node}, which are addresses, and {@code domain}. */
   private static final String SETUP =
@@ -146,6 +147,22 @@ final class Laptop implements AutoCloseable {
             .formatted(host.address()))
         .orThrow();
     return "sftp:root@" + host.address() + ":" + home.resolve("backups");
+  }
+
+  /** Adds a package to an apt repository, and returns the options that name the repository. */
+  String publish(Path deb) {
+    run("""
+        cd
+        if [ ! -d apt ]; then
+          gpg --quiet --batch --passphrase '' --quick-generate-key trial ed25519
+          mkdir apt
+          busybox httpd -p %d -h apt
+        fi
+        '%s' trial apt '%s'
+        """
+            .formatted(APT_PORT, Path.of("deploy/package/apt-repository.sh").toAbsolutePath(), deb))
+        .orThrow();
+    return "--apt-source http://%s:%d --apt-key ~/apt/skep.gpg".formatted(host.address(), APT_PORT);
   }
 
   /** Returns the file with Pebble's root certificate. */

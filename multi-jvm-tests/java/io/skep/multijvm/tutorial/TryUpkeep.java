@@ -79,14 +79,17 @@ public final class TryUpkeep {
             + String.join(" root@", addresses));
     type("skep deploy --build --yes -c old.yaml notes");
     await().untilAsserted(() -> laptop.run("curl -fsS -m 5 https://" + Laptop.DOMAIN).orThrow());
+    String source = laptop.publish(old);
     try (Traffic started = new Traffic(laptop, addresses)) {
       traffic = started;
       traffic.awaitAnswers("note");
       step(
           "Add a host",
           true,
-          () -> type("skep setup --yes --package " + old + " " + Servers.USER + "@" + fourth));
+          () -> type("skep setup --yes " + source + " " + Servers.USER + "@" + fourth));
       step("Upgrade from 0.4.0", true, () -> upgrade(current));
+      assertThat(laptop.type("skep upgrade nodes --yes " + laptop.publish(current)))
+          .contains("have this package already");
       step("Add the backup", true, this::addBackup);
       step("Reboot all hosts", false, this::reboot);
       requireNotes(Instant.now());
