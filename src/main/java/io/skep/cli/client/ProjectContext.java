@@ -4,7 +4,6 @@ import io.skep.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The Docker context that the Compose files of a project name, for commands that read no files. */
@@ -14,21 +13,25 @@ public final class ProjectContext {
 
   /** A line is matched instead of parsed, as loading a YAML parser would slow every command. */
   private static final Pattern LINE =
-      Pattern.compile("(?m)^[\"']?" + KEY + "[\"']?[ \\t]*:[ \\t]*[\"']?([^\\s\"'#]+)");
+      Pattern.compile("(?m)^[\"']?" + KEY + "[\"']?\\h*:\\h*[\"']?([^\\s\\h\"'#]+)");
 
   private ProjectContext() {}
 
   /** Returns the context of the project in or above a directory. Unreadable files name none. */
   public static Optional<String> in(Path directory) {
-    Optional<String> name = Optional.empty();
+    String name = "";
     for (Path file : ProjectFiles.in(directory)) {
       try {
-        Matcher line = LINE.matcher(TextFile.read(file));
-        name = line.find() ? Optional.of(line.group(1)) : name;
+        name = ofText(TextFile.read(file)).orElse(name);
       } catch (IOException _) {
         return Optional.empty();
       }
     }
-    return name.filter(SwarmContext::isName);
+    return Optional.of(name).filter(SwarmContext::isName);
+  }
+
+  /** Returns the context that the text of a file names, even if it is not valid YAML. */
+  public static Optional<String> ofText(String text) {
+    return LINE.matcher(text).results().findFirst().map(line -> line.group(1));
   }
 }

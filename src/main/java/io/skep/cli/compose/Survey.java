@@ -115,6 +115,7 @@ final class Survey {
       yaml = new YamlTree(text);
     } catch (IOException e) {
       // Docker's tools decide what is valid, and say where it is not.
+      declaredContext = ProjectContext.ofText(text).orElse(declaredContext);
       return;
     }
     needsCompose |=

@@ -140,6 +140,7 @@ final class SwarmContextTest {
   @ValueSource(
       strings = {
         "x-skep-context: prod\n",
+        "x-skep-context:\u00A0prod\u00A0\n",
         "\uFEFFx-skep-context: 'prod'  # ours\r\nservices: {}\r\n",
         "# x-skep-context: test\n\"x-skep-context\":   \"prod\""
       })

@@ -29,6 +29,14 @@ final class WithoutDockerTest {
   }
 
   @Test
+  void aFileWithASyntaxErrorStillNamesItsContext() throws IOException {
+    Workstation user = new Workstation(home);
+    user.write("compose.yaml", "x-skep-context: prod\nservices:\n\tweb: {image: a}\n");
+    assertThatThrownBy(() -> user.read("shop")).isInstanceOf(CommandFailed.class);
+    assertThat(user.contexts).containsExactly("prod");
+  }
+
+  @Test
   void spellsOutWhatComposeOnePrints() throws IOException {
     JsonNode services =
         composeOnePrinting(

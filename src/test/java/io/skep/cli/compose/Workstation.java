@@ -23,6 +23,7 @@ import picocli.CommandLine;
 final class Workstation {
   final Map<String, String> variables = new HashMap<>();
   final List<String> warnings = new ArrayList<>();
+  final List<String> contexts = new ArrayList<>();
   final ArrayNode deployed = JsonNodeFactory.instance.arrayNode();
   byte[] input = new byte[0];
 
@@ -67,6 +68,7 @@ final class Workstation {
 
   ComposeFiles files(String stack, String... options) {
     return CommandLine.populateCommand(new ComposeOptions(), options)
+        .onContext(contexts::add)
         .read(
             stack,
             () -> ComposeOptions.formatOf(deployed),
