@@ -5,6 +5,7 @@ import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -110,8 +111,7 @@ public final class BackupLabels {
             own.expanded(
                 own.hostname(),
                 Stream.concat(
-                        Stream.ofNullable(own.env())
-                            .flatMap(List::stream)
+                        Objects.requireNonNullElse(own.env(), List.<String>of()).stream()
                             .filter(it -> !it.startsWith(name + "=")),
                         Stream.of(name + "=" + value))
                     .toList(),
