@@ -125,8 +125,9 @@ final class StackCasesTest {
         "mode: replicated-job, labels: {io.skep.cron: '@daily'}"
       })
   void aRestartAfterTheTimeoutIsNotWaitedFor(String deploy) {
-    String services = "a: {image: 'crash:1', deploy: {%s, restart_policy: {delay: 15m}}}";
-    assertThat(bench.end(bench.start(bench.draft(services.formatted(deploy)))).failure().reason())
+    String services =
+        "a: {image: 'crash:1', deploy: {%s, restart_policy: {delay: 15m}}}".formatted(deploy);
+    assertThat(bench.end(bench.start(bench.draft(services))).failure().reason())
         .contains("its restart delay is longer than the timeout of 120 s");
   }
 
