@@ -14,7 +14,8 @@ public final class ResumeHint implements AutoCloseable {
 
   private void printIfOpen(PrintWriter out) {
     if (isOpen.get()) {
-      out.println("\nInterrupted. Run this command again to go on.");
+      out.println();
+      out.println("Interrupted. Run this command again to go on.");
       out.flush();
     }
   }
