@@ -96,6 +96,7 @@ final class SourceToHttpsTest {
         "cd %s; export DOCKER_CONFIG=$PWD/user SKEP_NO_BUILD=1; %s context --host %s\n"
             .formatted(first.folder(), Path.of("skep").toAbsolutePath(), daemon("host1").uri());
     Ran.of(first.inside(List.of("sh", "-ec", context + SSHD))).orThrow();
+    laptop.trustHostKey(first.address());
     type(laptop, "docker context create prod --docker host=ssh://root@" + first.address());
     type(laptop, "docker context use prod; skep data policy --yes never");
   }
