@@ -107,7 +107,7 @@ final class BackupRecipeTest {
           .untilAsserted(
               () ->
                   assertThat(skep("data volumes"))
-                      .doesNotContainPattern("(?m)^shop_uploads .*filled"));
+                      .doesNotContainPattern("(?m)^shop_uploads +" + swarm.host(home).name()));
     }
   }
 
