@@ -114,7 +114,7 @@ final class SourceToHttpsTest {
 
   private void deployAndUndo(Laptop laptop) {
     type(laptop, "echo DOMAIN=" + Laptop.DOMAIN + " >.env");
-    assertThat(laptop.run(DEPLOY).err()).contains("the swarm has no proxy");
+    assertThat(laptop.run(DEPLOY).out()).contains("the swarm has no proxy");
     type(laptop, "skep setup --yes --email you@example.com");
     type(laptop, DEPLOY);
     awaitPage(laptop);
