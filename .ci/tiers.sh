@@ -233,7 +233,7 @@ run_tier() {
       print_jobs >"$reports/jobs"
       case " $* " in *" -Dquick "*) sed -i '/ step:checks /d' "$reports/jobs" ;; esac
       [ "$tier" != oldest ] || [ -s "$reports/jobs" ] || { echo "all jobs have passed on this code" && return; }
-      ! grep -qE ' step:(package|apt|tutorial|upkeep|compare|host-[a-z]*) ' "$reports/jobs" ||
+      ! grep -qE ' step:(package|apt|tutorial[a-z-]*|upkeep|compare|host-[a-z]*) ' "$reports/jobs" ||
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
       sed -i '/^[0-9]* host fast /d' "$reports/jobs"

@@ -209,7 +209,8 @@ run_program() {
     io.skep.multijvm.*)
       [ "${SKEP_NO_BUILD:-}" = 1 ] || mark_jar_current
       cd "$home" || exit 1
-      [ "$name" != try-host ] || set -- -Dskep.test.timeout=600 "$@" # an emulated machine is slow
+      # An emulated machine is slow.
+      case "$name $*" in try-host* | *--emulated) set -- -Dskep.test.timeout=600 "$@" ;; esac
       exec "$java" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC "$@"
       ;;
     *.ManyServicesBench) # with the files of a node under a /run of its own

@@ -55,9 +55,10 @@ sealed interface Unit {
       return Tier.EXHAUSTIVE;
     }
 
+    /** The upkeep is timed, and Traefik's health check times out on a starved emulated host. */
     @Override
     public Load load() {
-      return Load.SWARM;
+      return step.matches("upkeep|tutorial-emulated") ? Load.ALONE : Load.SWARM;
     }
 
     @Override
