@@ -19,9 +19,10 @@ In this checkout (see CONTRIBUTING.md):
                 Try the example stack, the packages, the tutorial, an upgrade, or a swarm's life.
   try-host      Try the package on an emulated Debian 13 with its own kernel.
   bench, bench-age, bench-cassandra, bench-console, bench-daemon, bench-failover,
-  bench-gossip, bench-history, bench-images, bench-journal, bench-limits,
-  bench-many-services, bench-migration, bench-network, bench-port-ranges,
-  bench-proof, bench-revisions, bench-scale, bench-volumes, bench-waiting
+  bench-first-minutes, bench-gossip, bench-history, bench-images, bench-journal,
+  bench-limits, bench-many-services, bench-migration, bench-network,
+  bench-port-ranges, bench-proof, bench-release, bench-revisions, bench-scale,
+  bench-volumes, bench-waiting
                 Run a benchmark; see docs/dev/benchmarks.md.
 USAGE
 }
@@ -35,6 +36,7 @@ program_of() {
     bench-console) echo io.skep.bench.ConsoleBench ;;
     bench-daemon) echo io.skep.bench.DaemonBench ;;
     bench-failover) echo io.skep.multijvm.FailoverBench ;;
+    bench-first-minutes) echo io.skep.multijvm.FirstMinutesBench ;;
     bench-gossip) echo io.skep.membership.GossipBench ;;
     bench-history) echo io.skep.bench.HistoryBench ;;
     bench-images) echo io.skep.multijvm.ImageBench ;;
@@ -45,6 +47,7 @@ program_of() {
     bench-network) echo io.skep.multijvm.NetworkBench ;;
     bench-port-ranges) echo io.skep.multijvm.PortRangeBench ;;
     bench-proof) echo io.skep.bench.ProofBench ;;
+    bench-release) echo io.skep.multijvm.ReleaseBench ;;
     bench-revisions) echo io.skep.bench.RevisionsBench ;;
     bench-scale) echo io.skep.bench.ScaleBench ;;
     bench-volumes) echo io.skep.multijvm.VolumeMoveBench ;;

@@ -4,7 +4,6 @@ import io.skep.testbed.DockerCli;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Skep and Docker Swarm in one run on the same kind of hosts: {@code skep bench-failover [skep]
- * [docker] [--times N] [--parts writes,rows,idle,joins,stack,busy,worker,leader]}. Needs root;
- * prints lines as it goes and a table in the end.
+ * [docker] [--times N] [--parts writes,rows,idle,joins,stack,busy,worker,leader] [--installed
+ * LAUNCHER]}. Needs root; prints lines as it goes and a table in the end.
  */
 public final class FailoverBench {
 
@@ -43,15 +42,12 @@ public final class FailoverBench {
 
   /** Runs all of it, some ten minutes for each of the two. */
   public static void main(String[] arguments) throws Exception {
-    System.setProperty(SkepMember.AS_INSTALLED, "true");
-    List<String> words = Arrays.asList(arguments);
-    int at = words.indexOf("--times");
-    int times = at < 0 ? 5 : Integer.parseInt(words.get(at + 1));
-    int only = words.indexOf("--parts");
-    String parts = only < 0 ? "writes,rows,idle,joins,stack,worker,leader" : words.get(only + 1);
+    BenchOptions options = BenchOptions.apply(arguments);
+    int times = options.times(5);
+    String parts = options.value("--parts", "writes,rows,idle,joins,stack,worker,leader");
     List<Member.Kind> kinds =
         Stream.of(Member.Kind.values())
-            .filter(kind -> words.contains(kind.name().toLowerCase(Locale.ROOT)))
+            .filter(kind -> options.words().contains(kind.name().toLowerCase(Locale.ROOT)))
             .toList();
     List<FailoverBench> all = new ArrayList<>();
     for (Member.Kind kind : kinds.isEmpty() ? List.of(Member.Kind.values()) : kinds) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What a process takes.
@@ -21,7 +22,24 @@ record Footprint(double cpuPercent, double privateMegabytes, double residentMega
 
   /** Processor time that a process and the tools that it ran have used so far, in seconds. */
   static double cpuSeconds(ProcessHandle process) {
-    String stat = read(Path.of("/proc/" + process.pid() + "/stat"));
+    return cpuSeconds(read(Path.of("/proc/" + process.pid() + "/stat")));
+  }
+
+  /** The same for all processes in a host's {@code /proc}. */
+  static double cpuSecondsOfAll(Path proc) {
+    try (Stream<Path> entries = Files.list(proc)) {
+      return entries
+          .filter(entry -> entry.getFileName().toString().matches("\\d+"))
+          .mapToDouble(entry -> cpuSeconds(read(entry.resolve("stat"))))
+          .sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (UncheckedIOException ended) {
+      return cpuSecondsOfAll(proc); // The time of that process now counts for its parent.
+    }
+  }
+
+  private static double cpuSeconds(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_A_SECOND;
   }

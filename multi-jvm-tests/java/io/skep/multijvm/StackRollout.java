@@ -18,7 +18,8 @@ record StackRollout(double deployed, double updated) {
   private static final int SERVICES = 20;
 
   static StackRollout measure(Swarm swarm, String name) throws IOException {
-    StackRollout rollout = new StackRollout(deploy(swarm, name, 1), deploy(swarm, name, 2));
+    StackRollout rollout =
+        new StackRollout(deploy(swarm, name, SERVICES, 1, 1), deploy(swarm, name, SERVICES, 1, 2));
     Member leader = swarm.leader();
     swarm.docker(leader).ok("stack", "rm", name);
     awaitNoContainers(swarm);
@@ -34,14 +35,16 @@ record StackRollout(double deployed, double updated) {
                     .allMatch(member -> member.host().docker().ok("ps", "-aq").isEmpty()));
   }
 
-  private static double deploy(Swarm swarm, String name, int release) throws IOException {
+  /** Deploys a release of a stack; returns the seconds until all its tasks run. */
+  static double deploy(Swarm swarm, String name, int services, int replicas, int release)
+      throws IOException {
     Member leader = swarm.leader();
     String variable = "RELEASE=" + release;
     String service =
-        "{image: busybox, command: sleep 1000, stop_signal: KILL, environment: [%s]}"
-            .formatted(variable);
+        "{image: busybox, command: sleep 1000, stop_signal: KILL, environment: [%s], deploy: {replicas: %d}}"
+            .formatted(variable, replicas);
     String yaml =
-        IntStream.range(0, SERVICES)
+        IntStream.range(0, services)
             .mapToObj(number -> "  s%d: %s\n".formatted(number, service))
             .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
     Path file = Files.writeString(leader.host().folder().resolve("stack.yml"), yaml);
@@ -49,7 +52,7 @@ record StackRollout(double deployed, double updated) {
     swarm
         .docker(leader)
         .ok("stack", "deploy", "--resolve-image=never", "-c", file.toString(), name);
-    awaitRunning(swarm.api(leader), SERVICES, variable);
+    awaitRunning(swarm.api(leader), services * replicas, variable);
     return (System.nanoTime() - begun) / 1e9;
   }
 

@@ -77,6 +77,11 @@ final class Swarm implements AutoCloseable {
     return swarm.form(IntStream.range(0, count).mapToObj(i -> prefix + i).toList(), 1);
   }
 
+  /** Starts only the LAN, for a caller that boots the hosts and forms the swarm step by step. */
+  static Swarm withoutHosts(Member.Kind kind) {
+    return new Swarm(kind, lan -> Optional.empty());
+  }
+
   /** Starts the hosts only, for a test that chooses how their daemons start. */
   static Swarm ofHosts(Member.Kind kind, String... names) {
     Swarm swarm = new Swarm(kind, lan -> Optional.empty());

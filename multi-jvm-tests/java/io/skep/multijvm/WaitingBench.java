@@ -4,8 +4,6 @@ import io.skep.testbed.DockerCli;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,25 +46,10 @@ public final class WaitingBench {
 
   /** Runs it. */
   public static void main(String[] arguments) throws Exception {
-    System.setProperty(SkepMember.AS_INSTALLED, "true");
-    List<String> words = List.of(arguments);
-    int only = words.indexOf("--parts");
-    String parts = only < 0 ? "commands,streams,joins,overload" : words.get(only + 1);
-    int installed = words.indexOf("--installed") + 1;
-    if (installed > 0) {
-      Path launcher = Path.of(installed < words.size() ? words.get(installed) : "");
-      if (!Files.isRegularFile(launcher)) {
-        System.err.println("--installed: '" + launcher + "' (expected: a package's skep command)");
-        System.exit(2);
-      }
-      System.setProperty(SkepMember.LAUNCHER, launcher.toAbsolutePath().toString());
-    }
-    for (Member.Kind kind : List.of(Member.Kind.SKEP, Member.Kind.DOCKER)) {
-      if (!words.contains(kind.isSkep() ? "docker" : "skep")
-          || words.contains(kind.isSkep() ? "skep" : "docker")) {
-        try (Swarm swarm = Swarm.start(kind, 1, 1)) {
-          new WaitingBench(swarm).run(parts);
-        }
+    BenchOptions options = BenchOptions.apply(arguments);
+    for (Member.Kind kind : options.kinds()) {
+      try (Swarm swarm = Swarm.start(kind, 1, 1)) {
+        new WaitingBench(swarm).run(options.value("--parts", "commands,streams,joins,overload"));
       }
     }
     System.exit(0);
@@ -96,7 +79,7 @@ public final class WaitingBench {
   }
 
   private void cpu(String what, String command) {
-    String skep = System.getProperty(SkepMember.LAUNCHER, "./skep");
+    String skep = BenchOptions.launcher();
     String timed =
         "TIMEFORMAT='%%3U %%3S'; time for each in 1 2 3 4; do %s >/dev/null || exit; done"
             .formatted(command);
