@@ -79,7 +79,12 @@ public enum Default {
       5,
       "a new task with Compose's rules",
       "is behind a virtual IP, and is replaced after docker stop",
-      "is found at its own address, and stays stopped until docker start");
+      "is found at its own address, and stays stopped until docker start"),
+  OVERLAPPING_MONITORING(
+      5,
+      "a service that depends on a changed one with Compose's rules",
+      "waits until that one's monitoring period is over",
+      "changes as soon as that one is healthy; a job still waits");
 
   /** The header of {@code /_ping} that names the defaults of a node's swarm by their format. */
   public static final String HEADER = "Skep-Defaults";

@@ -97,7 +97,8 @@ public enum Feature {
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),
   /** An earlier node would take the container for that of its first task, and remove it. */
   KEPT_CONTAINERS(
-      5, "restarting the same container of a Compose service", "each task gets a new one");
+      5, "restarting the same container of a Compose service", "each task gets a new one"),
+  OVERLAP_OPTION(5, "the option overlap of a deployment");
 
   private final int format;
   private final String title;

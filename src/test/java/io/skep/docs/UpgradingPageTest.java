@@ -63,6 +63,7 @@ final class UpgradingPageTest {
   private static String page(Feature feature) {
     return switch (feature) {
       case VOLUME_RECORDS, DEFAULT_DATA_POLICY -> "../volumes.md";
+      case OVERLAP_OPTION -> "deployments.md#order";
       case BUILD_TAGS -> "compose-files.md#builds";
       case MAINTENANCE -> "../nodes.md#reboot-the-hosts";
       case HTTPS_KEY -> "../networking.md#serve-a-site-over-https";

@@ -69,6 +69,7 @@ final class StackLaws implements TrialSwarm.Listener {
                   cause -> {
                     ServiceId id = new ServiceId(logged.id());
                     stopsLast(before, id, cause);
+                    jobWaits(before, id, cause);
                     service(
                         after.service(id).or(() -> before.service(id)).orElseThrow().value().name(),
                         cause.back());
@@ -134,6 +135,25 @@ final class StackLaws implements TrialSwarm.Listener {
                                             .value()
                                             .isReady()),
                     client.name()));
+  }
+
+  private void jobWaits(SwarmView view, ServiceId id, DeploymentCause cause) {
+    changes.services().stream()
+        .filter(step -> step.id().equals(id) && !cause.back())
+        .filter(step -> step.specs().anyMatch(ServiceSpec::runsToCompletion))
+        .flatMap(step -> step.dependencies().stream())
+        .filter(each -> each.condition() == Dependency.Condition.HEALTHY)
+        .forEach(
+            each ->
+                Laws.hold(
+                    "a job starts after the monitoring of what it needs",
+                    view.shared()
+                        .deployments()
+                        .get(cause.id())
+                        .orElseThrow()
+                        .finished(each.service(), false)
+                        .isPresent(),
+                    each));
   }
 
   private void note(SwarmView view, Task task) {

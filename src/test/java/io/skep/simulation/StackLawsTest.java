@@ -89,7 +89,7 @@ final class StackLawsTest {
     String services = services(chance, bad);
     String config = chance.any("one", "two", "three");
     Map<String, ServiceSpec> before = StackLaws.specs(bench.swarm.view());
-    Draft draft = bench.draft(StackBench.USUAL, config, services);
+    Draft draft = bench.draft(StackBench.USUAL.withOverlap(chance.half()), config, services);
     assertThat(bench.draft(StackBench.USUAL, config, services).fingerprint())
         .isEqualTo(draft.fingerprint());
     assertThat(bench.forecast(draft).refusals()).as(services).isEmpty();

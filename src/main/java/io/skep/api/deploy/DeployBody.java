@@ -2,9 +2,11 @@ package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.compose.FileFormat;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.model.DeploymentId;
+import io.skep.model.Feature;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.BuildTag;
 import io.skep.model.input.DurationText;
@@ -14,6 +16,7 @@ import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.deploy.draft.ImageHints;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
+import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,9 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** The options in the body of a request about a deployment. Faults are thrown as status 400. */
 record DeployBody(JsonNode json) {
   static final Set<String> OF_CANCEL = Set.of("message", "rollback");
-  static final Set<String> OF_UNDO = with(OF_CANCEL, "commit", "timeout", "allowPending", "plan");
+  static final Set<String> OF_UNDO =
+      with(OF_CANCEL, "commit", "timeout", "allowPending", "overlap", "plan");
   static final Set<String> OF_OPERATION =
-      Set.of("services", "message", "timeout", "allowPending", "plan");
+      Set.of("services", "message", "timeout", "allowPending", "overlap", "plan");
   static final Set<String> OF_DEPLOY =
       with(
           OF_UNDO,
@@ -66,7 +70,11 @@ record DeployBody(JsonNode json) {
     return new DeployBody(json);
   }
 
-  DeploymentSpec spec(String stack, @Nullable DeploymentId undoes) {
+  DeploymentSpec spec(SwarmView view, String stack, @Nullable DeploymentId undoes) {
+    Boolean overlap = json.hasNonNull("overlap") ? flag("overlap", false) : null;
+    if (overlap != null && !view.allows(Feature.OVERLAP_OPTION)) {
+      throw ErrorResponses.of(Feature.OVERLAP_OPTION.refusal());
+    }
     String given = text("timeout");
     Duration timeout =
         given.isEmpty()
@@ -76,13 +84,14 @@ record DeployBody(JsonNode json) {
                 .orElseThrow(
                     () -> wrong("timeout", given, "a duration from 1s to 30d, such as 5m"));
     return new DeploymentSpec(
-        stack,
-        text("message"),
-        text("commit"),
-        undoes,
-        timeout.toSeconds(),
-        flag("allowPending", false),
-        flag("rollback", true));
+            stack,
+            text("message"),
+            text("commit"),
+            undoes,
+            timeout.toSeconds(),
+            flag("allowPending", false),
+            flag("rollback", true))
+        .withOverlap(overlap);
   }
 
   /** Returns the services that an operation names; none stands for the whole stack. */

@@ -170,7 +170,7 @@ public final class Drafts {
       Optional<StackImages> images,
       Meta meta) {
     DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
-    DeploymentSpec spec = body.spec(name, null);
+    DeploymentSpec spec = body.spec(view, name, null);
     try {
       ComposeStack stack = converted(swarm, view, name, body);
       StackOptions options =
@@ -247,7 +247,8 @@ public final class Drafts {
   public static Draft ofUndo(
       ActiveSwarm swarm, SwarmView view, FoundDeployment found, JsonNode json, Meta meta) {
     DeploymentSpec spec =
-        DeployBody.of(json, DeployBody.OF_UNDO).spec(found.value().spec().stack(), found.id());
+        DeployBody.of(json, DeployBody.OF_UNDO)
+            .spec(view, found.value().spec().stack(), found.id());
 
     if (found.value().state() == DeploymentState.ROLLED_BACK) {
       throw new ApiException(
@@ -283,7 +284,7 @@ public final class Drafts {
     }
     return OperationDraft.of(
         view,
-        body.spec(stack, null).doing(operation),
+        body.spec(view, stack, null).doing(operation),
         body.services(),
         new FormerObjects(swarm.history()),
         Instant.now(),

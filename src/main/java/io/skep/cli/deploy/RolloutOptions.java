@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -39,6 +40,13 @@ public final class RolloutOptions {
 
   @Option(names = "--allow-pending", description = "deploy although some tasks find no node")
   boolean allowPending;
+
+  @Option(
+      names = "--overlap",
+      negatable = true,
+      description =
+          "change a service while those that it depends on are still monitored (default: with Compose's rules)")
+  @Nullable Boolean overlap;
 
   @Option(
       names = {"-d", "--detach"},
@@ -72,6 +80,9 @@ public final class RolloutOptions {
       ObjectNode body,
       Consent consent) {
     body.put("message", message).put("timeout", timeout).put("allowPending", allowPending);
+    if (overlap != null) {
+      body.put("overlap", overlap); // An earlier manager refuses the field.
+    }
     PrintWriter out = consent.text();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
     long end =

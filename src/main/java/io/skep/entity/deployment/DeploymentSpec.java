@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param rollback whether it is taken back if it fails
  * @param format how its files were read; null for an undo, and from Skep 0.3.0
  * @param operation null if it has files, or is an undo
+ * @param overlap whether services change while those that they depend on are still monitored; null
+ *     if its author has not chosen
  */
 public record DeploymentSpec(
     String stack,
@@ -26,7 +28,8 @@ public record DeploymentSpec(
     boolean allowPending,
     boolean rollback,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String format,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Operation operation) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Operation operation,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean overlap) {
   /** Allows for the pull of a large image. */
   public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
@@ -39,19 +42,43 @@ public record DeploymentSpec(
       long timeoutSeconds,
       boolean allowPending,
       boolean rollback) {
-    this(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, null, null);
+    this(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, null, null, null);
   }
 
   /** Returns the same, but it goes on without tasks that no node can run. */
   public DeploymentSpec allowingPending() {
     return new DeploymentSpec(
-        stack, message, commit, undoes, timeoutSeconds, true, rollback, format, operation);
+        stack, message, commit, undoes, timeoutSeconds, true, rollback, format, operation, overlap);
   }
 
   /** Returns the same, with the format of its files. */
   public DeploymentSpec readAs(String word) {
     return new DeploymentSpec(
-        stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, word, operation);
+        stack,
+        message,
+        commit,
+        undoes,
+        timeoutSeconds,
+        allowPending,
+        rollback,
+        word,
+        operation,
+        overlap);
+  }
+
+  /** Returns the same, with its author's choice of {@link #overlap}. */
+  public DeploymentSpec withOverlap(@Nullable Boolean chosen) {
+    return new DeploymentSpec(
+        stack,
+        message,
+        commit,
+        undoes,
+        timeoutSeconds,
+        allowPending,
+        rollback,
+        format,
+        operation,
+        chosen);
   }
 
   /**
@@ -60,7 +87,7 @@ public record DeploymentSpec(
    */
   public DeploymentSpec doing(Operation what) {
     return new DeploymentSpec(
-        stack, message, commit, undoes, timeoutSeconds, allowPending, false, format, what);
+        stack, message, commit, undoes, timeoutSeconds, allowPending, false, format, what, overlap);
   }
 
   /** Whether its changes come from Compose files. */
@@ -68,7 +95,7 @@ public record DeploymentSpec(
     return undoes == null && operation == null;
   }
 
-  /** Leaves out the format and the operation, as the IDs of approvals are made from this text. */
+  /** Has only the fields of Skep 0.3.0, as the IDs of approvals are made from this text. */
   @Override
   public String toString() {
     return ("DeploymentSpec[stack=%s, message=%s, commit=%s, undoes=%s, timeoutSeconds=%s,"

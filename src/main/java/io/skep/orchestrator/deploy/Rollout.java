@@ -21,8 +21,10 @@ import io.skep.model.Decision;
 import io.skep.model.Default;
 import io.skep.model.DeploymentId;
 import io.skep.model.Sealed;
+import io.skep.model.ServiceId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.BackupLabels;
+import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
@@ -38,9 +40,11 @@ import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +55,7 @@ import java.util.stream.Stream;
  * Where the services of a deployment under way stand in one view.
  *
  * @param changes its own, or those that take them back if it has failed
+ * @param rolledOut remembers {@link ServiceWatch#isRolledOut}, which every dependent asks for
  */
 public record Rollout(
     SwarmView view,
@@ -58,7 +63,8 @@ public record Rollout(
     Deployment deployment,
     StackChanges changes,
     Instant now,
-    Limits limits) {
+    Limits limits,
+    Map<ServiceId, Boolean> rolledOut) {
   /** Looks at a deployment that is under way. */
   public static Rollout of(SwarmView view, DeploymentId id, Instant now, Limits limits) {
     Deployments all = view.shared().deployments();
@@ -72,7 +78,13 @@ public record Rollout(
                 step -> all.applied(new DeploymentCause(id, false), step.id()).isPresent(),
                 failure.service());
     return new Rollout(
-        view, new DeploymentCause(id, failure != null), deployment, changes, now, limits);
+        view,
+        new DeploymentCause(id, failure != null),
+        deployment,
+        changes,
+        now,
+        limits,
+        new HashMap<>());
   }
 
   Optional<Service> service(ServiceStep step) {
@@ -348,7 +360,9 @@ public record Rollout(
         continue;
       }
       open.addAll(other.dependencies());
-      if (!isFinished(other.name()) && !meets(other, next.condition())) {
+      if (!isFinished(other.name())
+          && !meets(other, next.condition())
+          && !mayOverlap(step, other)) {
         unmet.add(other.name());
       }
     }
@@ -372,6 +386,30 @@ public record Rollout(
               && watch(step).hasStarted();
       case REVERT -> false;
     };
+  }
+
+  /**
+   * Whether a step may begin while a service that it depends on is still monitored. A job never
+   * does, because a rollback cannot undo its work, such as a migration.
+   */
+  private boolean mayOverlap(ServiceStep step, ServiceStep dependency) {
+    ServiceSpec spec = service(dependency).map(Service::spec).orElse(null);
+    return spec != null
+        && Objects.requireNonNullElse(
+            deployment.spec().overlap(),
+            view.has(Default.OVERLAPPING_MONITORING) && ComposeService.isOfComposeFile(spec))
+        && !runsOnce(step)
+        && !runsOnce(dependency)
+        && !dependency.stops()
+        && (isApplied(dependency) || !dependency.changes())
+        && rolledOut.computeIfAbsent(dependency.id(), _ -> watch(dependency).isRolledOut());
+  }
+
+  /** Whether the step changes a job, or a service of Compose that has run to its end before. */
+  private static boolean runsOnce(ServiceStep step) {
+    return step.specs().anyMatch(ServiceSpec::runsToCompletion)
+        || Stream.of(step.from(), step.to())
+            .anyMatch(it -> it != null && it.ending() == ServiceStep.Ending.COMPLETED);
   }
 
   /** Returns the services that still have to give up a port or storage for this step. */

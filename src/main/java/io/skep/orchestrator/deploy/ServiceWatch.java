@@ -161,16 +161,39 @@ final class ServiceWatch {
         .anyMatch(task -> NodeDrain.of(view, task.nodeId()).isPresent());
   }
 
+  /**
+   * Whether the change has been made in all slots and their new tasks serve, so that at most the
+   * monitoring period remains. A service whose new tasks have had to restart does not count.
+   */
+  boolean isRolledOut() {
+    return switch (readiness().state()) {
+      case READY -> true;
+      case STARTING, WATCHED -> hasOnlyNewTasks();
+      case RETRYING, CRASHING, FAILED -> false;
+    };
+  }
+
+  private boolean hasOnlyNewTasks() {
+    return !service.awaitsPromotion()
+        && wanted().filter(this::isAwaited).allMatch(task -> task.isServing() && isCurrent(task))
+        && isPlanned();
+  }
+
+  /** Whether the planner of the service has nothing left to do. */
+  private boolean isPlanned() {
+    return new ServicePlanner(() -> new TaskId("trial"), limits)
+        .plan(view, id, now)
+        .orders()
+        .isEmpty();
+  }
+
+  private boolean isAwaited(Task task) {
+    return !hasDoneItsWork(task) && !(allowsPending && task.lacksNode());
+  }
+
   private Readiness ofService() {
-    boolean isPlanned =
-        new ServicePlanner(() -> new TaskId("trial"), limits)
-            .plan(view, id, now)
-            .orders()
-            .isEmpty();
-    List<Task> awaited =
-        newest()
-            .filter(task -> !hasDoneItsWork(task) && !(allowsPending && task.lacksNode()))
-            .toList();
+    boolean isPlanned = isPlanned();
+    List<Task> awaited = newest().filter(this::isAwaited).toList();
     boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
     if (isPlanned && !isUpdating && awaited.stream().anyMatch(this::leavesSlotEmpty)) {
       String how = lastFailure().isPresent() ? "failed" : "ended";
@@ -193,7 +216,9 @@ final class ServiceWatch {
       return new Readiness(
           State.WATCHED,
           (service.awaitsPromotion() ? "" : counts() + "; ")
-              + Objects.requireNonNull(service.updateStatus()).words(),
+              + (hasOnlyNewTasks()
+                  ? "monitoring them"
+                  : Objects.requireNonNull(service.updateStatus()).words()),
           latest(),
           nextTimeout());
     }
@@ -273,9 +298,7 @@ final class ServiceWatch {
   }
 
   private Stream<Task> starting() {
-    return wanted()
-        .filter(task -> task.state() != TaskState.RUNNING && !hasDoneItsWork(task))
-        .filter(task -> !(allowsPending && task.lacksNode()));
+    return wanted().filter(task -> task.state() != TaskState.RUNNING && isAwaited(task));
   }
 
   private Instant timeout(Task task) {

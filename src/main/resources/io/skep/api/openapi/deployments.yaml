@@ -246,6 +246,7 @@ components:
         commit: { type: string, description: the version of the sources }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
         allowPending: { type: boolean, description: go on without tasks that find no node }
+        overlap: { type: boolean, description: "change a service while those that it depends on are still monitored (default: with Compose's rules)" }
         rollback: { type: boolean, description: "roll it back if it fails (default: true)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     UndoDeploymentRequest:
@@ -255,6 +256,7 @@ components:
         commit: { type: string, description: the version of the sources }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
         allowPending: { type: boolean, description: go on without tasks that find no node }
+        overlap: { type: boolean, description: "change a service while those that it depends on are still monitored (default: with Compose's rules)" }
         rollback: { type: boolean, description: "roll it back if it fails (default: true)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     StackOperationRequest:
@@ -267,6 +269,7 @@ components:
         message: { type: string, description: what it is for }
         timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
         allowPending: { type: boolean, description: go on without tasks that find no node }
+        overlap: { type: boolean, description: "change a service while those that it depends on are still monitored (default: with Compose's rules)" }
         plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
     CancelRequest:
       type: object
