@@ -143,7 +143,7 @@ record EndpointChoice(
       return false;
     }
     boolean looksLikeOne = socket.orElse("").matches(".*/(docker|podman)[^/]*\\.sock");
-    return CompletableFuture.supplyAsync(() -> !isSkep(endpoint), Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(() -> !isSkep(endpoint), Background::start)
         .orTimeout(PING_SECONDS, TimeUnit.SECONDS)
         .exceptionally(_ -> looksLikeOne)
         .join();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Background;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.compose.ComposeFiles;
 import io.skep.cli.compose.ComposeOptions;
@@ -148,7 +149,7 @@ public final class DeployCommand implements Callable<Integer> {
     try (ApiClient client = api.connect()) {
       // The answer includes that of the engine, which may hang.
       return CompletableFuture.supplyAsync(
-              () -> client.get("/info").at("/Swarm/NodeID").asText(), Thread::startVirtualThread)
+              () -> client.get("/info").at("/Swarm/NodeID").asText(), Background::start)
           .orTimeout(INFO_SECONDS, TimeUnit.SECONDS)
           .exceptionally(_ -> "")
           .join();

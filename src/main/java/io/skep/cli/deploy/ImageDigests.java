@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.Background;
 import io.skep.cli.client.CommandFailed;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.PinnedImage;
@@ -49,8 +50,7 @@ final class ImageDigests {
             answers.computeIfAbsent(
                 image,
                 _ ->
-                    CompletableFuture.supplyAsync(
-                            () -> ask(client, image, auth), Thread::startVirtualThread)
+                    CompletableFuture.supplyAsync(() -> ask(client, image, auth), Background::start)
                         .completeOnTimeout(NO_ANSWER, LIMIT_SECONDS, TimeUnit.SECONDS));
       }
     }
