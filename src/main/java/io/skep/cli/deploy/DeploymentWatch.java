@@ -28,7 +28,12 @@ final class DeploymentWatch {
   private static final int FAILED = 4;
   private static final int UNKNOWN = 5;
   private static final int OUTPUT_LINES = 40;
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
+  /** The pause between two questions is the time waited so far, divided by this. */
+  private static final int WAITED_PER_PAUSE = 100;
+
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final ApiClient client;
@@ -54,10 +59,12 @@ final class DeploymentWatch {
   /** Returns the deployment once it has ended; its state is {@code unknown} if contact is lost. */
   ObjectNode untilEnd(String id) {
     try {
+      long begun = System.nanoTime();
       ObjectNode deployment = patiently(id);
       while (!deployment.has("endedAt")) {
         steps(deployment);
-        LockSupport.parkNanos(PAUSE.toNanos());
+        long pause = (System.nanoTime() - begun) / WAITED_PER_PAUSE;
+        LockSupport.parkNanos(Math.clamp(pause, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
         deployment = patiently(id);
       }
       steps(deployment);
@@ -92,7 +99,7 @@ final class DeploymentWatch {
           throw failure;
         }
         say("", "waiting for the manager: " + failure.getMessage());
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(MAX_PAUSE.toNanos());
       }
     }
   }
