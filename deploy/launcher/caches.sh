@@ -5,8 +5,13 @@
 # Prints the JVM option that uses the cache $1 (daemon, worker or cli), if the cache exists.
 cache_flag() {
   if [ "${SKEP_NO_AOT:-}" != 1 ] && [ -s "$caches/$1.aot" ]; then
-    echo "-XX:AOTCache=$caches/$1.aot"
+    cache_option "$1" "$caches/$1.aot"
   fi
+}
+
+# Prints the JVM option that uses the file $2 as the cache $1; see train_worker.
+cache_option() {
+  if [ "$1" = worker ]; then echo "-XX:SharedArchiveFile=$2"; else echo "-XX:AOTCache=$2"; fi
 }
 
 # The same for a daemon in the role $1. A manager's cache would make a worker larger.
@@ -37,7 +42,7 @@ train() {
     if command -v flock >/dev/null 2>&1; then flock 9; fi
     [ ! -s "$caches/$1.aot" ] || exit 0
     next=$caches/$1.aot.next
-    rm -f "$next"* # left by an interrupted run
+    rm -rf "$next"* # left by an interrupted run
     if [ "$(df -Pk "$caches" | awk 'NR == 2 {print $4}')" -lt 1000000 ]; then
       say "no start-up cache for the $1: less than 1 GB is free in $caches"
       exit 1
@@ -58,8 +63,9 @@ train() {
 is_whole() {
   flags=$(daemon_flags none) classes=$run/skep.jar
   [ "$1" != cli ] || { flags=$(cli_flags) && short_class_path; }
+  if [ "$1" = worker ]; then required=-Xshare:on; else required=-XX:AOTMode=on; fi
   # shellcheck disable=SC2086
-  "$java" $flags -XX:AOTMode=on "-XX:AOTCache=$2" -cp "$classes" -version \
+  "$java" $flags $required "$(cache_option "$1" "$2")" -cp "$classes" -version \
     >>"$caches/$1.train.log" 2>&1
 }
 
@@ -79,21 +85,31 @@ train_cli() {
     "$run"/lib/picocli-[0-9]*.jar || return
   touch -r "$run/skep.jar" "$caches/cli.jar" # a package gives all its files this time
   short_class_path
+  mkdir "$1.tools" || return
   # shellcheck disable=SC2046
-  "$java" $(cli_flags) "-XX:AOTCacheOutput=$1" -cp "$classes" io.skep.cli.CliTraining || true
+  env PATH="$1.tools" "$java" $(cli_flags) "-XX:AOTCacheOutput=$1" -cp "$classes" \
+    io.skep.cli.CliTraining "$1.tools" || true
+  rm -rf "$1.tools"
 }
 
 # Linked classes make a failover faster, but the JVM loads all of them at its start.
-train_daemon() { train_with "$1" -XX:+AOTClassLinking StartupCacheTraining; }
+train_daemon() { train_with "-XX:AOTCacheOutput=$1" StartupCacheTraining; }
 
-# Unlinked ones are loaded on demand, so this cache can have those for a manager's join too.
-train_worker() { train_with "$1" -XX:-AOTClassLinking WorkerTraining "$(cache_flag daemon)"; }
+# The classes of a CDS archive are loaded on demand, so it can have those for a manager's join too.
+# An AOT cache with unlinked classes could as well, but it would lack those of the lambdas.
+train_worker() {
+  train_with "-XX:DumpLoadedClassList=$1.classes" WorkerTraining "$(cache_flag daemon)"
+  # shellcheck disable=SC2046
+  "$java" $(daemon_flags none) -Xmx1g -Xshare:dump "-XX:SharedClassListFile=$1.classes" \
+    "-XX:SharedArchiveFile=$1" -cp "$run/skep.jar" || return
+  rm "$1.classes"
+}
 
 train_with() {
   folder=$(mktemp -d "${TMPDIR:-/tmp}/skep-train.XXXXXX")
   # shellcheck disable=SC2046
-  "$java" $(daemon_flags none) "-XX:AOTCacheOutput=$1" "$2" -cp "$run/skep.jar" \
-    "io.skep.daemon.warmup.$3" "$folder" "${patience:-60}" "${4:-}" || true
+  "$java" $(daemon_flags none) "$1" -cp "$run/skep.jar" \
+    "io.skep.daemon.warmup.$2" "$folder" "${patience:-60}" "${3:-}" || true
   rm -rf "$folder"
 }
 

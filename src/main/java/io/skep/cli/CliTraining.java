@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 
 /**
@@ -18,32 +18,54 @@ import java.util.stream.Stream;
  * the classes that they need.
  */
 public final class CliTraining {
+  /** Has the fields of all answers that the commands read. */
   private static final String ANSWER =
       """
-      {"subject":"a","state":"b","reason":"c","because":[{"time":"2026-01-01T00:00:00Z","text":"d"}],"next":["e"],"number":1.5}
+      {"subject":"a","state":"b","reason":"c","because":[{"time":"2026-01-01T00:00:00Z","text":"d"}],"next":["e"],"number":1.5,
+       "id":"f","changes":true,"endedAt":"2026-01-01T00:00:00Z","images":[{"name":"g","state":"done"}],
+       "services":[{"name":"h","action":"update","state":"done","after":["i"],"changes":[{"field":"j","from":"k","to":"l"}]}]}
+      """;
+
+  /** A Compose file, and also what Compose makes of it. */
+  private static final String PROJECT =
+      """
+      {"services": {"a": {"image": "b", "restart": "always", "environment": {"C": "d"},
+        "volumes": [{"type": "bind", "source": "/e", "target": "/f"}], "healthcheck": {"retries": 1}}}}
       """;
 
   private CliTraining() {}
 
-  /** Runs them; what they say does not matter. */
+  /**
+   * Runs them; what they say does not matter. The argument is an empty directory, which must be the
+   * {@code PATH}: it gets scripts that stand in for Docker's tools.
+   */
   public static void main(String[] arguments) throws IOException {
+    Path tools = Path.of(arguments[0]);
+    Path project = Files.writeString(tools.resolve("compose.yaml"), PROJECT);
+    Files.writeString(tools.resolve(".env"), "C=d\n");
+    Files.setPosixFilePermissions(
+        Files.writeString(tools.resolve("docker"), "#!/bin/sh\necho '" + PROJECT + "'\n"),
+        PosixFilePermissions.fromString("rwx------"));
     Path folder = Files.createTempDirectory("skep");
     Path socket = folder.resolve("s");
     try (ServerSocketChannel server =
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
             .bind(UnixDomainSocketAddress.of(socket))) {
       Thread.ofPlatform().daemon().start(() -> serve(server));
-      for (String command :
-          List.of("why a", "ps", "health", "log", "explain a", "revisions a", "api GET /a")) {
-        String[] words =
-            Stream.concat(
-                    Stream.of(command.split(" ", -1)), Stream.of("--host", "unix://" + socket))
-                .toArray(String[]::new);
-        var _ = Main.commandLineFor(words).execute(words);
-      }
+      Stream.of("why a", "ps", "health", "log", "explain a", "revisions a", "api GET /a")
+          .forEach(command -> run(socket, command.split(" ", -1)));
+      run(socket, "deploy", "--yes", "--read-as=compose", "--compose-file=" + project, "a");
+      run(socket, "deploy", "--yes", "--compose-file=" + project, "a");
     } finally {
       Directories.delete(folder);
     }
+  }
+
+  private static void run(Path socket, String... command) {
+    String[] words =
+        Stream.concat(Stream.of(command), Stream.of("--host", "unix://" + socket))
+            .toArray(String[]::new);
+    var _ = Main.commandLineFor(words).execute(words);
   }
 
   private static void serve(ServerSocketChannel server) {

@@ -2,6 +2,7 @@ package io.skep.daemon.warmup;
 
 import io.skep.agent.docker.DockerEngine;
 import io.skep.agent.engine.EngineException;
+import io.skep.daemon.DaemonMain;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ public final class StartupCacheTraining {
     CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
         .execute(() -> give(limit));
     Path folder = Path.of(arguments[0]);
+    DaemonMain.commandLine().parseArgs("daemon", "--data-dir", folder.toString());
     knock(URI.create("unix://" + folder.resolve("no-engine.sock")));
     return folder;
   }

@@ -58,7 +58,7 @@ final class TrainingNode implements AutoCloseable {
                 List.of(DaemonOptions.address("socket", socket)),
                 DaemonOptions.address("engine", "unix://" + folder.resolve("no-engine.sock")),
                 new InMemoryEngine(InstantSource.system()).withImage("training", Program.forever()),
-                Settings.load(null),
+                Settings.load(null).checked(),
                 null,
                 Optional.empty()));
     return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon::close, URI.create(socket));
