@@ -73,7 +73,6 @@ public final class Metrics {
   public Metrics(MetricsSource measured) {
     this.measured = measured;
     this.taskMetrics = new TaskMetrics(registry, measured);
-    JvmMetrics.builder().register(registry);
     gauge("skep_journal_last_index", "Index of the last committed event", Managing::lastIndex);
     gauge("skep_view_index", "Index of the last event in the view", it -> it.view().index());
     gauge(
@@ -374,6 +373,11 @@ public final class Metrics {
 
   /** Responds with all metrics in the text format of Prometheus. */
   public CompletionStage<ApiResponse> show(ApiRequest request) {
+    synchronized (registry) {
+      // Only the first call registers them. It starts JMX, which the daemon does not need
+      // otherwise.
+      JvmMetrics.builder().register(registry);
+    }
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     try {
