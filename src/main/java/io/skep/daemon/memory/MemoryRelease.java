@@ -30,7 +30,7 @@ public final class MemoryRelease implements AutoCloseable {
     return release;
   }
 
-  /** Releases memory at the next rest, however recent the last was. */
+  /** Releases memory at the next rest, however little work has come before it. */
   public void soon() {
     expected.set(true);
   }

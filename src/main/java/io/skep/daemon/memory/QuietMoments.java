@@ -9,8 +9,11 @@ final class QuietMoments {
 
   private static final double QUIET = 0.08;
 
-  /** The least time between two moments, so that short bursts do not each cost a collection. */
-  private static final Duration APART = Duration.ofSeconds(30);
+  /**
+   * How long the last work must be over. A full collection takes a quarter of a second, which
+   * should not be spent between the steps of a join or of a release.
+   */
+  private static final Duration REST = Duration.ofSeconds(20);
 
   private Duration lookedAt = Duration.ZERO;
   private Duration used = Duration.ZERO;
@@ -27,12 +30,13 @@ final class QuietMoments {
     double share = (double) cpu.minus(used).toNanos() / Math.max(1, now.minus(lookedAt).toNanos());
     lookedAt = now;
     used = cpu;
-    worked |= share > BUSY;
+    if (share > BUSY) {
+      expect();
+    }
     if (!worked || share > QUIET || now.compareTo(next) < 0) {
       return false;
     }
     worked = false;
-    next = now.plus(APART);
     return true;
   }
 
@@ -41,9 +45,9 @@ final class QuietMoments {
     used = cpu;
   }
 
-  /** The next moment need not wait, as the node has a new role. */
+  /** Notes work, which may have taken too little CPU time to be noticed. */
   void expect() {
     worked = true;
-    next = Duration.ZERO;
+    next = lookedAt.plus(REST);
   }
 }

@@ -17,21 +17,21 @@ final class QuietMomentsTest {
   }
 
   @Test
-  void comesOnceAfterWork() {
-    assertThat(after(4, 1)).isFalse();
+  void comesOnceTwentySecondsAfterTheLastWork() {
+    assertThat(after(40, 1)).isFalse();
     assertThat(after(4, 90)).isFalse();
-    assertThat(after(4, 1)).isTrue();
+    assertThat(after(12, 1)).isFalse();
+    assertThat(after(4, 90)).isFalse();
+    assertThat(after(12, 1)).isFalse();
+    assertThat(after(8, 1)).isTrue();
     assertThat(after(60, 1)).isFalse();
   }
 
   @Test
-  void waitsHalfAMinuteForTheNextUnlessTheRoleHasChanged() {
-    after(4, 90);
-    assertThat(after(4, 1)).isTrue();
-    after(4, 90);
-    assertThat(after(4, 1)).isFalse();
-    assertThat(after(22, 1)).isTrue();
+  void comesAfterAChangeOfTheRoleHoweverCheapThatWas() {
+    after(40, 1);
     moments.expect();
-    assertThat(after(4, 1)).isTrue();
+    assertThat(after(4, 1)).isFalse();
+    assertThat(after(16, 1)).isTrue();
   }
 }
