@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,16 +54,18 @@ public final class NodeGossip implements AutoCloseable {
 
   /**
    * Starts the gossip on a separate thread. Outside of the Raft group it waits, so that it does not
-   * compete for the CPU with the node's registration and its first tasks.
+   * compete for the CPU with the node's join and its first tasks.
    *
    * @param allowed which nodes may take part
+   * @param isReady whether a new manager has finished its join
    */
-  public void start(NodeContext context, Predicate<Identity> allowed) {
+  public void start(NodeContext context, Predicate<Identity> allowed, BooleanSupplier isReady) {
     SwarmState state = context.state();
     GossipSettings settings = context.settings().membership().gossip();
-    startAfter(
+    startWhen(
         state.member() ? Duration.ZERO : REGISTRATION,
         settings.patience(),
+        () -> state.member() || !state.isManager() || isReady.getAsBoolean(),
         () ->
             Gossip.start(
                 new GossipAddress(state.bindHost(), state.gossipPort()),
@@ -72,11 +75,29 @@ public final class NodeGossip implements AutoCloseable {
                 settings));
   }
 
+  /** Checks at this interval whether the gossip is due, and then starts it. */
+  private void startWhen(
+      Duration interval, Duration pause, BooleanSupplier isDue, Callable<Gossip> starter) {
+    after(
+        interval,
+        () -> {
+          if (isDue.getAsBoolean()) {
+            openAlone(pause, starter);
+          } else if (!isClosed()) {
+            startWhen(interval, pause, isDue, starter);
+          }
+        });
+  }
+
   /** Starts the gossip after a delay, and again after a pause for as long as that fails. */
   void startAfter(Duration delay, Duration pause, Callable<Gossip> starter) {
+    after(delay, () -> openAlone(pause, starter));
+  }
+
+  private static void after(Duration delay, Runnable action) {
     CompletableFuture.delayedExecutor(
             delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-        .execute(() -> openAlone(pause, starter));
+        .execute(action);
   }
 
   private void openAlone(Duration pause, Callable<Gossip> starter) {

@@ -160,7 +160,7 @@ public final class SwarmNode implements AutoCloseable {
     networks.reportTo(attachments);
     links.begin();
     address.begin(context.client(), links, manager == null ? null : manager.system());
-    gossip.start(context, manager == null ? peer -> true : manager.admission());
+    gossip.start(context, manager == null ? peer -> true : manager.admission(), this::isReady);
     if (manager != null) {
       roles.begin(manager, () -> daemon.renewed().accept(NodeRole.MANAGER));
     }
