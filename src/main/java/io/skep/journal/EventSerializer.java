@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
+import io.skep.entity.network.NetworkEvent.NetworkCreated;
+import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.journal.EventManifests.Manifest;
 import io.skep.model.Meta;
 import io.skep.model.Recorded;
@@ -14,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
+import java.util.stream.Stream;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
@@ -45,6 +49,12 @@ public final class EventSerializer extends SerializerWithStringManifest {
 
   EventSerializer(EventMigrations migrations) {
     this.migrations = migrations;
+  }
+
+  /** Builds the readers of the events with which every log begins. */
+  public static void prepareReaders() {
+    Stream.of(Meta.class, SwarmInitialized.class, NodeJoined.class, NetworkCreated.class)
+        .forEach(CBOR::readerFor);
   }
 
   @Override

@@ -2,11 +2,11 @@ package io.skep.daemon.swarm;
 
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
+import io.skep.daemon.manager.ManagerPreload;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
-import io.skep.raft.ratis.PeerTls;
 import io.skep.transport.ControlException;
 import io.skep.transport.JoinClient;
 import io.skep.transport.JoinedNode;
@@ -172,7 +172,7 @@ final class PendingJoin {
   /** Stores the new credentials and starts the node. */
   SwarmNode settle(JoinedNode joinedNode, NodeDependencies around) throws IOException {
     if (NodeRole.MANAGER.is(joinedNode.grant().role())) {
-      PeerTls.prepare();
+      ManagerPreload.begin();
     }
     SwarmState state = nodeEnrollment.keep(joinedNode, around.folder());
     NodeKeys nodeKeys = NodeKeys.open(around.folder());

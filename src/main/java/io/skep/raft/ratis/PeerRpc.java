@@ -135,14 +135,19 @@ public final class PeerRpc implements RpcType {
   private static final class Factory extends GrpcFactory {
     private final Senders senders;
 
+    /** Null for a member without a port. */
+    private final @Nullable PeerTls tls;
+
     Factory(Parameters parameters) {
       super(parameters);
       this.senders = parameters.getNonNull(SENDERS, Senders.class);
+      this.tls = parameters.get(PeerTls.KEY, PeerTls.class);
     }
 
     @Override
     public GrpcServices newRaftServerRpc(RaftServer server) {
-      return JointElections.wrap(server, super.newRaftServerRpc(server));
+      return JointElections.wrap(
+          server, tls == null ? super.newRaftServerRpc(server) : tls.services(server));
     }
 
     @Override

@@ -1,19 +1,43 @@
 package io.skep.raft.ratis;
 
 import io.skep.raft.TransportSecurity;
+import java.lang.invoke.MethodHandles;
+import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNames;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
-/** Configures mutual TLS 1.3 for all connections that Ratis opens. */
-public final class PeerTls {
+/**
+ * Builds Ratis's gRPC server and its clients with mutual TLS 1.3. The TLS contexts are made here,
+ * because Netty's builder first tests itself with an RSA key, which slows down a manager's start.
+ *
+ * @param guards adds the interceptors that authorize and observe requests
+ */
+public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards) {
+  static final String KEY = "skep.tls";
+
+  private static final String PROTOCOL = "TLSv1.3";
+
   /**
    * Longer than the maximum lifetime of a TLS session ticket, which makes the JDK send none. With a
    * ticket, a removed manager could reconnect for a day without showing its certificate.
@@ -26,34 +50,22 @@ public final class PeerTls {
   private static final Logger BROKEN_CONNECTIONS =
       Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
-  private static final CompletableFuture<Void> LOADING = new CompletableFuture<>();
-
-  private static final CompletableFuture<Void> LOADED =
-      LOADING.thenRunAsync(
-          PeerTls::load, work -> Thread.ofPlatform().daemon().name("skep-tls").start(work));
-
-  private PeerTls() {}
-
-  /** Begins to load the libraries for TLS, which takes as long as the rest of a journal's start. */
-  public static void prepare() {
+  /**
+   * Loads the transport's libraries, unless that has been done. It is synchronized, because two
+   * threads that initialize the same classes could wait for each other.
+   */
+  public static synchronized void loadLibraries() {
     BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
-    LOADING.complete(null);
-  }
-
-  private static void load() {
-    for (String name :
-        List.of(
-            "netty.handler.ssl.JdkSslServerContext",
-            "grpc.netty.NettyServerBuilder",
-            "grpc.netty.GrpcSslContexts")) {
+    for (Class<?> type : List.of(NettyServerBuilder.class, JdkSslContext.class)) {
       try {
-        Class.forName("org.apache.ratis.thirdparty.io." + name);
-      } catch (ClassNotFoundException e) {
+        MethodHandles.lookup().ensureInitialized(type);
+      } catch (IllegalAccessException e) {
         throw new IllegalStateException(e);
       }
     }
   }
 
+  /** Puts the TLS settings into the parameters, where {@link PeerRpc} finds them. */
   public static void secure(
       Parameters parameters,
       String self,
@@ -61,36 +73,62 @@ public final class PeerTls {
       LeaderConnections lines,
       RequestGuard guard,
       JoiningMember joining) {
-    prepare();
-    LOADED.join(); // Two threads that initialize the same classes could wait for each other.
+    loadLibraries();
+    // For a RaftClient, which is only needed for some changes of the members.
     var builder = GrpcTlsConfig.newBuilder();
     builder
         .setKeyManager(security.keyManager())
         .setTrustManager(security.trustManager())
         .setMutualTls(true)
         .setSslProvider(SslProvider.JDK)
-        .setProtocols(List.of("TLSv1.3"));
-    var tls = builder.build();
-    GrpcConfigKeys.TLS.setConf(parameters, tls);
-    GrpcConfigKeys.Server.setTlsConf(parameters, tls);
-    GrpcConfigKeys.Admin.setTlsConf(parameters, tls);
-    GrpcConfigKeys.Client.setTlsConf(parameters, tls);
-    var context = serverContext(tls);
-    GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters,
-        (server, services) ->
+        .setProtocols(List.of(PROTOCOL));
+    GrpcConfigKeys.TLS.setConf(parameters, builder.build());
+    GrpcServices.Customizer guards =
+        (server, _) ->
             server
-                .sslContext(context)
                 .addTransportFilter(lines)
                 .intercept(joining)
                 .intercept(lines)
                 .intercept(guard)
-                .intercept(new PeerAuthenticator(self, security.peers())));
+                .intercept(new PeerAuthenticator(self, security.peers()));
+    parameters.put(KEY, new PeerTls(security, guards), PeerTls.class);
   }
 
-  private static SslContext serverContext(GrpcTlsConfig tls) {
-    var context = GrpcUtil.buildSslContextForServer(tls);
-    context.sessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
-    return context;
+  GrpcServices services(RaftServer server) {
+    SslContext accepting = context(false);
+    accepting.sessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+    return GrpcServicesImpl.newBuilder()
+        .setServer(server)
+        .setCustomizer(guards)
+        .setAdminSslContext(accepting)
+        .setClientSslContext(accepting)
+        .setServerSslContextForServer(accepting)
+        .setServerSslContextForClient(context(true))
+        .build();
+  }
+
+  private SslContext context(boolean isClient) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(
+          new KeyManager[] {security.keyManager()},
+          new TrustManager[] {security.trustManager()},
+          null);
+      return new JdkSslContext(
+          context,
+          isClient,
+          null,
+          SupportedCipherSuiteFilter.INSTANCE,
+          new ApplicationProtocolConfig(
+              Protocol.ALPN,
+              SelectorFailureBehavior.NO_ADVERTISE,
+              SelectedListenerFailureBehavior.ACCEPT,
+              ApplicationProtocolNames.HTTP_2),
+          ClientAuth.REQUIRE,
+          new String[] {PROTOCOL},
+          false);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK has no " + PROTOCOL, e);
+    }
   }
 }

@@ -1,0 +1,23 @@
+package io.skep.daemon.manager;
+
+import io.skep.journal.EventSerializer;
+import io.skep.raft.ratis.PeerTls;
+import java.lang.management.ManagementFactory;
+
+/** Initializes libraries on a second core while a new manager fetches its keys and opens files. */
+public final class ManagerPreload {
+  private ManagerPreload() {}
+
+  /** Begins in the background, in the order in which the manager's start needs them. */
+  public static void begin() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("skep-preload")
+        .start(
+            () -> {
+              PeerTls.loadLibraries();
+              var _ = ManagementFactory.getPlatformMBeanServer(); // Ratis registers itself there.
+              EventSerializer.prepareReaders();
+            });
+  }
+}
