@@ -20,9 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
 
-  /** The first join links the code, and the JVM compiles much of it during the others. */
-  private static final int JOINS = 3;
-
   private static final Duration END = Duration.ofSeconds(2);
 
   private final Engine containers;
@@ -80,8 +77,8 @@ public final class JoinWarmup implements AutoCloseable {
     Path folder = Files.createTempDirectory("skep-warmup");
     temporary = Optional.of(folder);
     try (PracticeManager manager = new PracticeManager(folder, system, defaults.control())) {
-      for (int done = 0; done < JOINS && isWanted(); done++) {
-        new PracticeWorker(system, defaults, engine).join(manager, folder.resolve("w" + done));
+      if (isWanted()) {
+        new PracticeWorker(system, defaults, engine).join(manager, folder.resolve("worker"));
       }
     } finally {
       Directories.delete(folder);
