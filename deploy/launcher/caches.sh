@@ -1,47 +1,39 @@
-# The JVM's start-up caches in the folder $caches: daemon.aot for managers, worker.aot for other
-# daemons, and cli.aot. Without them, Skep starts slower. A daemon without a cache has it created in
-# the background, after it is ready.
+# The JVM's start-up caches in the folder $caches: daemon.jsa and cli.aot. Without them, Skep starts
+# slower. A daemon without a cache has it created in the background, after it is ready.
 
-# Prints the JVM option that uses the cache $1 (daemon, worker or cli), if the cache exists.
-cache_flag() {
-  if [ "${SKEP_NO_AOT:-}" != 1 ] && [ -s "$caches/$1.aot" ]; then
-    cache_option "$1" "$caches/$1.aot"
-  fi
+# Prints the path of the cache $1, which is daemon or cli.
+cache_file() {
+  if [ "$1" = cli ]; then echo "$caches/cli.aot"; else echo "$caches/daemon.jsa"; fi
 }
 
-# Prints the JVM option that uses the file $2 as the cache $1; see train_worker.
+# Prints the JVM option that uses the file $2 as the cache $1.
 cache_option() {
-  if [ "$1" = worker ]; then echo "-XX:SharedArchiveFile=$2"; else echo "-XX:AOTCache=$2"; fi
+  if [ "$1" = cli ]; then echo "-XX:AOTCache=$2"; else echo "-XX:SharedArchiveFile=$2"; fi
 }
 
-# The same for a daemon in the role $1. A manager's cache would make a worker larger.
-role_cache_flag() {
-  if [ "$1" != manager ] && [ -s "$caches/worker.aot" ]; then
-    cache_flag worker
-  else
-    cache_flag daemon
-  fi
+lacks_cache() { [ "${SKEP_NO_AOT:-}" != 1 ] && [ ! -s "$(cache_file "$1")" ]; }
+
+# Prints the JVM option that uses the cache $1, if the cache exists.
+cache_flag() {
+  [ "${SKEP_NO_AOT:-}" = 1 ] || lacks_cache "$1" || cache_option "$1" "$(cache_file "$1")"
 }
 
 # If a cache is missing, prints the JVM option that tells the daemon how to call this launcher.
 maker_flag() {
-  if [ "${SKEP_NO_AOT:-}" != 1 ] &&
-    ! { [ -s "$caches/daemon.aot" ] && [ -s "$caches/worker.aot" ] && [ -s "$caches/cli.aot" ]; }; then
-    echo "-Dskep.launcher=$home/skep"
-  fi
+  if lacks_cache daemon || lacks_cache cli; then echo "-Dskep.launcher=$home/skep"; fi
 }
 
 # Creates the cache $1 if it is missing. Other processes that need it wait. Prints why it failed.
 train() {
-  [ "${SKEP_NO_AOT:-}" != 1 ] && [ ! -s "$caches/$1.aot" ] || return 0
+  lacks_cache "$1" || return 0
   if ! mkdir -p "$caches" 2>/dev/null || [ ! -w "$caches" ]; then
     say "no start-up cache for the $1: $caches is not writable"
     return 1
   fi
   (
     if command -v flock >/dev/null 2>&1; then flock 9; fi
-    [ ! -s "$caches/$1.aot" ] || exit 0
-    next=$caches/$1.aot.next
+    lacks_cache "$1" || exit 0
+    next=$(cache_file "$1").next
     rm -rf "$next"* # left by an interrupted run
     if [ "$(df -Pk "$caches" | awk 'NR == 2 {print $4}')" -lt 1000000 ]; then
       say "no start-up cache for the $1: less than 1 GB is free in $caches"
@@ -49,9 +41,9 @@ train() {
     fi
     say "creating the start-up cache for the $1 (once per build)"
     if "train_$1" "$next" >"$caches/$1.train.log" 2>&1 && is_whole "$1" "$next"; then
-      mv "$next" "$caches/$1.aot"
+      mv "$next" "$(cache_file "$1")"
     else
-      rm -f "$next"*
+      rm -rf "$next"*
       say "no start-up cache for the $1 (see $caches/$1.train.log)"
       exit 1
     fi
@@ -61,11 +53,10 @@ train() {
 # Whether the JVM accepts the file $2 as the cache $1. Without this check, an incomplete cache would
 # be silently ignored at each start.
 is_whole() {
-  flags=$(daemon_flags none) classes=$run/skep.jar
-  [ "$1" != cli ] || { flags=$(cli_flags) && short_class_path; }
-  if [ "$1" = worker ]; then required=-Xshare:on; else required=-XX:AOTMode=on; fi
+  flags="$(daemon_flags none) -Xshare:on" classes=$run/skep.jar
+  [ "$1" != cli ] || { flags="$(cli_flags) -XX:AOTMode=on" && short_class_path; }
   # shellcheck disable=SC2086
-  "$java" $flags $required "$(cache_option "$1" "$2")" -cp "$classes" -version \
+  "$java" $flags "$(cache_option "$1" "$2")" -cp "$classes" -version \
     >>"$caches/$1.train.log" 2>&1
 }
 
@@ -92,25 +83,17 @@ train_cli() {
   rm -rf "$1.tools"
 }
 
-# Linked classes make a failover faster, but the JVM loads all of them at its start.
-train_daemon() { train_with "-XX:AOTCacheOutput=$1" StartupCacheTraining; }
-
-# The classes of a CDS archive are loaded on demand, so it can have those for a manager's join too.
-# An AOT cache with unlinked classes could as well, but it would lack those of the lambdas.
-train_worker() {
-  train_with "-XX:DumpLoadedClassList=$1.classes" WorkerTraining "$(cache_flag daemon)"
-  # shellcheck disable=SC2046
-  "$java" $(daemon_flags none) -Xmx1g -Xshare:dump "-XX:SharedClassListFile=$1.classes" \
-    "-XX:SharedArchiveFile=$1" -cp "$run/skep.jar" || return
-  rm "$1.classes"
-}
-
-train_with() {
+# The daemon's cache is a CDS archive, whose classes are loaded on demand, so that one file suits
+# all roles. An AOT cache either loads all its classes at the start, or lacks those of the lambdas.
+train_daemon() {
   folder=$(mktemp -d "${TMPDIR:-/tmp}/skep-train.XXXXXX")
   # shellcheck disable=SC2046
-  "$java" $(daemon_flags none) "$1" -cp "$run/skep.jar" \
-    "io.skep.daemon.warmup.$2" "$folder" "${patience:-60}" "${3:-}" || true
+  "$java" $(daemon_flags none) "-XX:DumpLoadedClassList=$1.classes" -cp "$run/skep.jar" \
+    io.skep.daemon.warmup.StartupCacheTraining "$folder" "${patience:-60}" || true
   rm -rf "$folder"
+  # shellcheck disable=SC2046
+  "$java" $(daemon_flags none) -Xshare:dump "-XX:SharedClassListFile=$1.classes" \
+    "-XX:SharedArchiveFile=$1" -cp "$run/skep.jar" && rm "$1.classes"
 }
 
 # Creates the caches in the background of the daemon that calls this. Standard input is a pipe from

@@ -17,7 +17,7 @@ on 'skep help | grep -w why; ls /usr/share/doc/skep/deploy/monitoring/alerts.yam
 on 'stat -c %G /run/skep/skep.sock | grep -x skep; skep config check; man skep-backup | grep -m 1 recipient'
 on '. /usr/share/bash-completion/completions/skep; complete -p skep; systemd-analyze security skep | tail -n 1'
 on 'grep -m 1 _skep_restore /usr/share/zsh/vendor-completions/_skep'
-on 'grep -Em 1 "(daemon|worker).aot" /proc/$(systemctl show -P MainPID skep)/maps'
+on 'grep -Em 1 daemon.jsa /proc/$(systemctl show -P MainPID skep)/maps'
 
 step "networks, ports and secrets within the unit's limits"
 swarm 'echo hush | docker secret create word - && docker network create -d overlay --opt encrypted back

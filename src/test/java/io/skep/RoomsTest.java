@@ -395,8 +395,7 @@ final class RoomsTest {
             "daemon.swarm.RaftGroupJoin",
             "daemon.swarm.SwarmHost",
             "daemon.swarm.SwarmLeave",
-            "daemon.warmup.StartupCacheTraining",
-            "daemon.warmup.WorkerTraining");
+            "daemon.warmup.StartupCacheTraining");
   }
 
   @Test

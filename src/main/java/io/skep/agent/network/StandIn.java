@@ -163,7 +163,7 @@ final class StandIn {
     own.stream()
         .filter(
             option ->
-                option.matches("-XX:((AOTCache|SharedArchiveFile)=.*|[+]UseCompactObjectHeaders)"))
+                option.matches("-XX:(SharedArchiveFile=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-Xss512k"));
     command.add("-D" + WATCHES + "=true");

@@ -31,7 +31,7 @@ final class NativeMemory {
   private static final Pattern LASTING =
       Pattern.compile(
           "(\\p{XDigit}+)-(\\p{XDigit}+) r-[-x][ps]"
-              + " .*(\\.aot|/libjvm\\.so|/librocksdbjni[^/]*\\.so|/lib/modules)( \\(deleted\\))?");
+              + " .*(\\.jsa|/libjvm\\.so|/librocksdbjni[^/]*\\.so|/lib/modules)( \\(deleted\\))?");
 
   /** A range of addresses. */
   record Range(long start, long bytes) {}

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The training run for a manager's start-up cache (AOT cache). It runs a swarm for a short time, so
+ * The training run for the daemon's start-up cache (a CDS archive). It runs a swarm for a short time, so
  * that the classes needed to start, join and take over leadership are in the cache.
  *
  * <p>Three managers run in one JVM, on loopback, with simulated containers. The host's containers
@@ -39,7 +39,7 @@ public final class StartupCacheTraining {
   }
 
   /** Starts the timeout of a training run, and returns its directory. */
-  static Path begin(String[] arguments) throws IOException {
+  private static Path begin(String[] arguments) throws IOException {
     Duration limit = Duration.ofSeconds(Long.parseLong(arguments[1]));
     CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
         .execute(() -> give(limit));

@@ -37,14 +37,14 @@ final class TrainingNode implements AutoCloseable {
 
   private final String name;
   private final String address;
-  private final Runnable stop;
+  private final Daemon daemon;
   private final DockerHttpClient client;
   private boolean closed;
 
-  private TrainingNode(String name, String address, Runnable stop, URI socket) {
+  private TrainingNode(String name, String address, Daemon daemon, URI socket) {
     this.name = name;
     this.address = address;
-    this.stop = stop;
+    this.daemon = daemon;
     this.client = new ApacheDockerHttpClient.Builder().dockerHost(socket).build();
   }
 
@@ -61,13 +61,7 @@ final class TrainingNode implements AutoCloseable {
                 Settings.load(null).checked(),
                 null,
                 Optional.empty()));
-    return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon::close, URI.create(socket));
-  }
-
-  /** Returns the client of a node that another process has started in the directory. */
-  static TrainingNode of(Process process, Path folder, String name) throws IOException {
-    URI socket = URI.create("unix://" + folder.resolve(name + ".sock"));
-    return new TrainingNode(name, "127.0.0.1:" + freePort(), process::destroyForcibly, socket);
+    return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon, URI.create(socket));
   }
 
   /** Makes this node the first of a swarm, with a service. */
@@ -176,7 +170,7 @@ final class TrainingNode implements AutoCloseable {
     if (!closed) {
       closed = true;
       client.close();
-      stop.run();
+      daemon.close();
     }
   }
 }

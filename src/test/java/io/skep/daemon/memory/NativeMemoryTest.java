@@ -15,8 +15,8 @@ final class NativeMemoryTest {
   void dropsOnlyPagesThatTheirFilesStillHold() {
     Stream<String> smaps =
         Stream.of(
-                mapping("a000-c000 r--p 0 fe:00 1   /opt/skep/worker.aot", 0, 0),
-                mapping("1000-2000 rw-p 0 fe:00 1   /opt/skep/worker.aot", 0, 0),
+                mapping("a000-c000 r--p 0 fe:00 1   /opt/skep/daemon.jsa", 0, 0),
+                mapping("1000-2000 rw-p 0 fe:00 1   /opt/skep/daemon.jsa", 0, 0),
                 mapping("2000-3000 r--p 0 fe:00 2   /opt/jvm/libjvm.so", 4, 0),
                 mapping("3000-4000 r--p 0 fe:00 2   /opt/jvm/libjvm.so", 0, 4),
                 mapping("4000-5000 r--s 0 fe:00 3   /var/lib/skep/tree", 0, 0),
