@@ -124,6 +124,7 @@ add_program() {
   # RocksDB's jar has a library for every system, and would unpack one to /tmp at each start.
   unzip -p "$tree"/lib/rocksdbjni-*.jar "librocksdbjni-$rocksdb.so" >"$tree/runtime/lib/librocksdbjni.so"
   zip -qd "$tree"/lib/rocksdbjni-*.jar 'librocksdbjni*'
+  "$java" "$home/deploy/package/Jars.java" "$tree/skep.jar" "$tree"/lib/*.jar
 }
 
 add_documents() {
@@ -159,7 +160,7 @@ add_caches() {
   mkdir "$tree/caches"
   # Machine code in a cache would fit only this machine's processor.
   JAVA_TOOL_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching' patience=600 "$tree/skep" make-caches
-  find "$tree/caches" -type f ! -name '*.aot' ! -name cli.jar -delete
+  find "$tree/caches" -type f ! -name daemon.jsa ! -name cli.aot ! -name cli.jar -delete
   settle "$tree"
 }
 

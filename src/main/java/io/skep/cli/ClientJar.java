@@ -1,5 +1,6 @@
 package io.skep.cli;
 
+import java.util.zip.Deflater;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
@@ -34,6 +35,7 @@ public final class ClientJar {
     try (ZipOutputStream out =
         new ZipOutputStream(
             new BufferedOutputStream(Files.newOutputStream(Path.of(arguments[0]))))) {
+      out.setLevel(Deflater.NO_COMPRESSION); // Leaves that to the package, which does it better.
       for (String jar : List.of(arguments).subList(1, arguments.length)) {
         try (ZipFile in = new ZipFile(jar)) {
           for (ZipEntry entry :
