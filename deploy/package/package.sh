@@ -190,7 +190,7 @@ pack_deb() {
   sed -i "s/^Depends: libc6/& (>= $(runtime_glibc))/" "$root/DEBIAN/control"
   (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   settle "$root"
-  dpkg-deb --root-owner-group -Zzstd -z9 --build "$root" "$dist/skep_${release}_$arch.deb" >/dev/null
+  dpkg-deb --root-owner-group -Zzstd -z12 --build "$root" "$dist/skep_${release}_$arch.deb" >/dev/null
 }
 
 # Writes an archive for "docker load", with a layer of Debian and one of Skep.

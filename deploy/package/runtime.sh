@@ -30,8 +30,10 @@ fetch_jmods() {
 
 link_runtime() {
   set -- --add-modules "$modules" --no-header-files --no-man-pages --output "${tree:?}/runtime"
-  # Debian's modules have 650 MB of debugging symbols.
-  [ -z "$jmods" ] || set -- "$@" --module-path "$jmods" '--exclude-files=**.debuginfo'
+  [ -z "$jmods" ] || set -- "$@" --module-path "$jmods"
+  # Debian's modules have 650 MB of debugging symbols. Of java.desktop, the libraries use only
+  # java.beans, which has no native code.
+  set -- "$@" '--exclude-files=**.debuginfo,/java.desktop/lib/**'
   "$java_home/bin/jlink" "$@" >&2
 }
 
