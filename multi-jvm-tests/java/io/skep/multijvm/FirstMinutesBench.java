@@ -15,7 +15,10 @@ public final class FirstMinutesBench {
   private static final int REPLICAS = 2;
 
   /** The pause after each step, so that the work which it leaves to the background counts. */
-  private static final Duration REST = Duration.ofSeconds(15);
+  private static final Duration REST = Duration.ofSeconds(10);
+
+  /** The last pause, in which a daemon also releases the memory that it no longer needs. */
+  private static final Duration LAST_REST = Duration.ofSeconds(30);
 
   private final Swarm swarm;
   private final BenchTable table;
@@ -51,6 +54,8 @@ public final class FirstMinutesBench {
     count("Deploy ten services");
     StackRollout.deploy(swarm, "first", SERVICES, REPLICAS, 2);
     count("Update them");
+    Thread.sleep(LAST_REST.minus(REST));
+    count("Rest");
     table.add("All", swarm.kind(), counted);
   }
 
