@@ -1,5 +1,6 @@
 package io.skep.daemon.warmup;
 
+import java.util.concurrent.locks.LockSupport;
 import io.skep.agent.docker.DockerEngine;
 import io.skep.agent.engine.EngineException;
 import io.skep.daemon.DaemonMain;
@@ -22,6 +23,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartupCacheTraining {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheTraining.class);
+
+  /** A Compose project with the usual keys; takes the number of its release. */
+  private static final String PROJECT =
+      """
+      {"readAs": "compose", "allowPending": true, "compose": {
+        "volumes": {"data": {}},
+        "services": {
+          "db": {"image": "training:1", "restart": "always", "command": ["a"],
+                 "healthcheck": {"test": ["NONE"], "interval": "1s"},
+                 "volumes": [{"type": "volume", "source": "data", "target": "/data"}],
+                 "deploy": {"update_config": {"monitor": "1ms"}}},
+          "web": {"image": "training:1", "environment": {"RELEASE": "%d"},
+                  "ports": [{"target": 80, "published": "8080"}],
+                  "depends_on": {"db": {"condition": "service_started"}},
+                  "deploy": {"update_config": {"monitor": "1ms"}}}}}}
+      """;
+
+  private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Path folder;
 
@@ -79,9 +99,22 @@ public final class StartupCacheTraining {
     for (TrainingNode each : List.of(first, second, third)) {
       use(each);
     }
+    deploy(first, 1);
+    deploy(first, 2);
     first.close(); // another node takes over; the JVM's exit ends the rest
     for (TrainingNode each : List.of(second, third)) {
       use(each);
+    }
+  }
+
+  /** Sends the requests of {@code skep deploy}. */
+  private static void deploy(TrainingNode node, int release) {
+    String path = "/skep/v1/stacks/shop/deploy";
+    node.post(path + "?dryRun=true", PROJECT.formatted(release));
+    String id = node.post(path, PROJECT.formatted(release)).path("id").asText();
+    long end = System.nanoTime() + DEPLOYMENT_TIMEOUT.toNanos();
+    while (!node.get("/skep/v1/deployments/" + id).has("endedAt") && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
@@ -101,6 +134,7 @@ public final class StartupCacheTraining {
             "/services",
             "/tasks",
             "/secrets",
+            "/networks",
             "/skep/v1/events",
             "/skep/v1/health",
             "/skep/v1/metrics",

@@ -57,7 +57,7 @@ final class TrainingNode implements AutoCloseable {
                 folder.resolve(name),
                 List.of(DaemonOptions.address("socket", socket)),
                 DaemonOptions.address("engine", "unix://" + folder.resolve("no-engine.sock")),
-                new InMemoryEngine(InstantSource.system()).withImage("training", Program.forever()),
+                new InMemoryEngine(InstantSource.system()).withImage("training:1", Program.forever()),
                 Settings.load(null).checked(),
                 null,
                 Optional.empty()));
@@ -75,7 +75,7 @@ final class TrainingNode implements AutoCloseable {
   /** Returns the spec of a service whose containers these nodes simulate. */
   static String service(String name, int replicas) {
     return """
-    {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training"}},\
+    {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training:1"}},\
     "Mode":{"Replicated":{"Replicas":%d}}}\
     """
         .formatted(name, replicas);
