@@ -1,5 +1,8 @@
 package io.skep.daemon.memory;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -14,6 +17,9 @@ public final class MemoryRelease implements AutoCloseable {
    * A larger heap is left to the collector, as a full collection would stop the process too long.
    */
   private static final long LARGEST_HEAP = 192L << 20;
+
+  /** The runnable threads for each core above which the host counts as overloaded. */
+  private static final int MAX_LOAD = 4;
 
   private final QuietMoments moments = new QuietMoments();
   private final Thread thread =
@@ -39,7 +45,7 @@ public final class MemoryRelease implements AutoCloseable {
     try {
       while (true) {
         Thread.sleep(LOOK);
-        if (expected.getAndSet(false)) {
+        if (expected.getAndSet(false) || isHostOverloaded()) {
           moments.expect();
         }
         if (moments.look(Duration.ofNanos(System.nanoTime() - began), cpu())) {
@@ -57,6 +63,19 @@ public final class MemoryRelease implements AutoCloseable {
     if (jvm.totalMemory() - jvm.freeMemory() <= LARGEST_HEAP) {
       System.gc();
       NativeMemory.release();
+    }
+  }
+
+  /**
+   * On an overloaded host, a busy process gets so little CPU time that it seems to rest, and a full
+   * collection would stop it for seconds.
+   */
+  private static boolean isHostOverloaded() {
+    try {
+      String runnable = Files.readString(Path.of("/proc/loadavg")).split("[ /]", -1)[3];
+      return Integer.parseInt(runnable) > MAX_LOAD * Runtime.getRuntime().availableProcessors();
+    } catch (IOException notLinux) {
+      return false;
     }
   }
 
