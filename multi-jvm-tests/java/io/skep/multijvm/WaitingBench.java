@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
  * What people wait for, with Skep and with Docker Swarm in one run: {@code skep bench-waiting
- * [skep] [docker] [--parts commands,streams,joins,overload] [--installed LAUNCHER]}. Needs root.
+ * [skep] [docker] [--parts commands,streams,joins,overload,units] [--installed LAUNCHER]}. Needs root.
  */
 public final class WaitingBench {
   private static final int ROUNDS = 5;
@@ -49,7 +49,7 @@ public final class WaitingBench {
     BenchOptions options = BenchOptions.apply(arguments);
     for (Member.Kind kind : options.kinds()) {
       try (Swarm swarm = Swarm.start(kind, 1, 1)) {
-        new WaitingBench(swarm).run(options.value("--parts", "commands,streams,joins,overload"));
+        new WaitingBench(swarm).run(options.value("--parts", "commands,streams,joins,overload,units"));
       }
     }
     System.exit(0);
@@ -67,6 +67,9 @@ public final class WaitingBench {
     }
     if (parts.contains("overload")) {
       joins(", overloaded", 3, WaitingBench::overload);
+    }
+    if (parts.contains("units")) {
+      joins(", overloaded, with the weights of the units", 3, this::overloadUnits);
     }
   }
 
@@ -160,7 +163,7 @@ public final class WaitingBench {
   }
 
   /** A join counts until the command has ended; one that it leaves to the background has failed. */
-  private void joins(String how, int rounds, Supplier<AutoCloseable> load) throws Exception {
+  private void joins(String how, int rounds, Callable<AutoCloseable> load) throws Exception {
     for (String role : List.of("worker", "manager")) {
       double[] seconds = new double[rounds];
       int late = 0;
@@ -169,7 +172,7 @@ public final class WaitingBench {
         Member next = swarm.boot(name);
         String token = swarm.docker(manager).ok("swarm", "join-token", "-q", role);
         Thread.sleep(BOOTED);
-        try (AutoCloseable _ = load.get()) {
+        try (AutoCloseable _ = load.call()) {
           long begun = System.nanoTime();
           Ran ran = swarm.askToJoin(name, token, manager);
           seconds[round] = (System.nanoTime() - begun) / 1e9;
@@ -196,6 +199,15 @@ public final class WaitingBench {
         .atMost(LIMIT)
         .until(() -> docker.run("node", "rm", "--force", node.name()).exit() == 0);
     swarm.discard(node.name());
+  }
+
+  private AutoCloseable overloadUnits() throws IOException {
+    CpuGroups groups = new CpuGroups(swarm);
+    AutoCloseable load = overload();
+    return () -> {
+      load.close();
+      groups.close();
+    };
   }
 
   /** Each spinning process has a session of its own, as the kernel shares the cores among these. */
