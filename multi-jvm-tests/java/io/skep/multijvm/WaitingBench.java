@@ -15,7 +15,8 @@ import org.awaitility.Awaitility;
 
 /**
  * What people wait for, with Skep and with Docker Swarm in one run: {@code skep bench-waiting
- * [skep] [docker] [--parts commands,streams,joins,overload,units] [--installed LAUNCHER]}. Needs root.
+ * [skep] [docker] [--parts commands,streams,joins,overload,units] [--installed LAUNCHER]}. Needs
+ * root.
  */
 public final class WaitingBench {
   private static final int ROUNDS = 5;
@@ -49,7 +50,8 @@ public final class WaitingBench {
     BenchOptions options = BenchOptions.apply(arguments);
     for (Member.Kind kind : options.kinds()) {
       try (Swarm swarm = Swarm.start(kind, 1, 1)) {
-        new WaitingBench(swarm).run(options.value("--parts", "commands,streams,joins,overload,units"));
+        new WaitingBench(swarm)
+            .run(options.value("--parts", "commands,streams,joins,overload,units"));
       }
     }
     System.exit(0);

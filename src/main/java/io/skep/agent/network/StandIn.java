@@ -161,9 +161,7 @@ final class StandIn {
     command.add(ProcessHandle.current().info().command().orElse("java"));
     // The start-up cache fits only with the same layout of objects.
     own.stream()
-        .filter(
-            option ->
-                option.matches("-XX:(SharedArchiveFile=.*|[+]UseCompactObjectHeaders)"))
+        .filter(option -> option.matches("-XX:(SharedArchiveFile=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-Xss512k"));
     command.add("-D" + WATCHES + "=true");

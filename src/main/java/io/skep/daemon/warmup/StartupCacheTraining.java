@@ -1,6 +1,5 @@
 package io.skep.daemon.warmup;
 
-import java.util.concurrent.locks.LockSupport;
 import io.skep.agent.docker.DockerEngine;
 import io.skep.agent.engine.EngineException;
 import io.skep.daemon.DaemonMain;
@@ -11,12 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The training run for the daemon's start-up cache (a CDS archive). It runs a swarm for a short time, so
- * that the classes needed to start, join and take over leadership are in the cache.
+ * The training run for the daemon's start-up cache (a CDS archive). It runs a swarm for a short
+ * time, so that the classes needed to start, join and take over leadership are in the cache.
  *
  * <p>Three managers run in one JVM, on loopback, with simulated containers. The host's containers
  * are not affected.

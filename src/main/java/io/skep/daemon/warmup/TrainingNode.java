@@ -57,7 +57,8 @@ final class TrainingNode implements AutoCloseable {
                 folder.resolve(name),
                 List.of(DaemonOptions.address("socket", socket)),
                 DaemonOptions.address("engine", "unix://" + folder.resolve("no-engine.sock")),
-                new InMemoryEngine(InstantSource.system()).withImage("training:1", Program.forever()),
+                new InMemoryEngine(InstantSource.system())
+                    .withImage("training:1", Program.forever()),
                 Settings.load(null).checked(),
                 null,
                 Optional.empty()));
