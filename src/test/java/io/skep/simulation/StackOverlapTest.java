@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
@@ -53,6 +54,14 @@ class StackOverlapTest {
       DeploymentId id = bench.deploy(bench.draft(spec, "one", chain(image, image)));
       assertThat(periods(bench, id)).isEqualTo(expected);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({",3", "true,1"})
+  void soDoesASwarmWithEarlierDefaults(Boolean overlap, long expected) {
+    bench.swarm.users().cluster(new ClusterCommand.AdoptDefaults(4), bench.swarm.user());
+    Draft draft = bench.draft(COMPOSE.withOverlap(overlap), "one", chain("web:1", "web:1"));
+    assertThat(periods(bench, bench.deploy(draft))).isEqualTo(expected);
   }
 
   @ParameterizedTest

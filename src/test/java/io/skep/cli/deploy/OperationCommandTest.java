@@ -43,4 +43,20 @@ class OperationCommandTest {
       assertThat(daemon.get("/tasks").findValuesAsText("State")).containsOnly("shutdown");
     }
   }
+
+  @Test
+  void theChoiceOfOverlapIsKeptInTheLog(@TempDir Path folder) throws IOException {
+    try (LocalDaemon daemon = new LocalDaemon(folder)) {
+      daemon.init();
+      daemon.post("/services/create", SERVICE.formatted("shop", ""));
+      daemon.awaitRunning(1);
+
+      daemon.skep("stop", "--service", "shop").orThrow();
+      daemon.skep("start", "--service", "shop", "--overlap").orThrow();
+      daemon.skep("stop", "--service", "shop", "--no-overlap").orThrow();
+
+      assertThat(daemon.get("/skep/v1/events").findValuesAsText("overlap"))
+          .containsExactly("true", "false");
+    }
+  }
 }
