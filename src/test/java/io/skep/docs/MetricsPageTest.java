@@ -2,11 +2,9 @@ package io.skep.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.skep.api.NoSwarm;
 import io.skep.api.health.Metrics;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +32,7 @@ final class MetricsPageTest {
           .toList();
 
   @Test
-  void thePageListsTheRegisteredMetrics() throws ReflectiveOperationException {
+  void thePageListsTheRegisteredMetrics() {
     List<Metric> registered = registered();
     assertThat(listed.stream().filter(Metric::isOwn))
         .as("the rows of %s", PAGE)
@@ -53,11 +51,8 @@ final class MetricsPageTest {
   }
 
   /** Asks the registry, because the text of a scrape omits metrics that have no samples. */
-  private static List<Metric> registered() throws ReflectiveOperationException {
-    Field field = Metrics.class.getDeclaredField("registry");
-    field.setAccessible(true);
-    PrometheusRegistry registry = (PrometheusRegistry) field.get(new Metrics(new NoSwarm()));
-    return registry.scrape().stream().map(MetricsPageTest::metric).toList();
+  private static List<Metric> registered() {
+    return new Metrics(new NoSwarm()).scrape().stream().map(MetricsPageTest::metric).toList();
   }
 
   private static Metric metric(MetricSnapshot snapshot) {

@@ -6,6 +6,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.skep.api.health.MetricsSource.Managing;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -371,17 +372,20 @@ public final class Metrics {
     return why instanceof ApiException refusal ? refusal.status() : 500;
   }
 
-  /** Responds with all metrics in the text format of Prometheus. */
-  public CompletionStage<ApiResponse> show(ApiRequest request) {
+  /** Reads all metrics. The first call registers those of the JVM, which have to start JMX. */
+  public MetricSnapshots scrape() {
     synchronized (registry) {
-      // Only the first call registers them. It starts JMX, which the daemon does not need
-      // otherwise.
       JvmMetrics.builder().register(registry);
     }
+    return registry.scrape();
+  }
+
+  /** Responds with all metrics in the text format of Prometheus. */
+  public CompletionStage<ApiResponse> show(ApiRequest request) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     try {
-      writer.write(text, registry.scrape());
+      writer.write(text, scrape());
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
