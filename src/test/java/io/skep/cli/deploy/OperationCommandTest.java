@@ -55,8 +55,10 @@ class OperationCommandTest {
       daemon.skep("start", "--service", "shop", "--overlap").orThrow();
       daemon.skep("stop", "--service", "shop", "--no-overlap").orThrow();
 
-      assertThat(daemon.get("/skep/v1/events").findValuesAsText("overlap"))
-          .containsExactly("true", "false");
+      assertThat(daemon.skep("log", "--json").orThrow().lines())
+          .filteredOn(line -> line.contains("DeploymentStarted"))
+          .map(line -> LocalDaemon.json(line).at("/data/spec/overlap").asText("absent"))
+          .containsExactly("absent", "true", "false");
     }
   }
 }
