@@ -7,14 +7,18 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.Operation;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.DeploymentId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +84,43 @@ class StackOverlapTest {
     assertThat(end.state()).isEqualTo(DeploymentState.ROLLED_BACK);
     assertThat(end.failure().reason()).startsWith("s_a: ");
     assertThat(StackLaws.specs(bench.swarm.view())).isEqualTo(before);
+  }
+
+  /** The old version of a service may not start while one that it needs is being replaced. */
+  @Test
+  void aRollbackChangesNoServiceWhileOneThatItNeedsIsDown() {
+    Seeds.check(
+        25,
+        random -> {
+          StackBench own = new StackBench(random);
+          long graph = random.nextLong();
+          own.deploy(own.draft(COMPOSE, "one", graph(graph, "slow:1")));
+          String broken = "s" + random.nextInt(6) + ": {image: '";
+          String release = graph(graph, "web:2").replace(broken + "web:2", broken + "crash:2");
+          Draft draft = own.draft(COMPOSE, "one", release);
+          own.swarm.listen(
+              (_, after, logged) -> {
+                if (logged.recorded().event() instanceof TaskEvent.TaskCreated task
+                    && task.spec().image().equals("slow:1")) {
+                  assertThat(needs(draft, task.serviceName()))
+                      .as("what %s needs in%n%s", task.serviceName(), release)
+                      .allMatch(name -> serves(after, name));
+                }
+              });
+          assertThat(own.end(own.start(draft)).state()).isEqualTo(DeploymentState.ROLLED_BACK);
+        });
+  }
+
+  private static Stream<String> needs(Draft draft, String service) {
+    return draft.changes().service(service).orElseThrow().dependencies().stream()
+        .flatMap(each -> Stream.concat(Stream.of(each.service()), needs(draft, each.service())));
+  }
+
+  private static boolean serves(SwarmView view, String service) {
+    return view.tasksOf(view.serviceNamed(service).orElseThrow()).stream()
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(Task::isRunnable)
+        .allMatch(task -> task.isServing() && !task.spec().image().equals("crash:2"));
   }
 
   @Test

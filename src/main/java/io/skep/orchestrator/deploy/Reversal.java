@@ -41,7 +41,7 @@ public final class Reversal {
       List<Dependency> dependencies =
           step.id().equals(culprit) || action == Action.CREATE
               ? List.of()
-              : dependencies(changes, step, action);
+              : dependencies(changes, step, action, culprit);
       services.add(
           action == Action.KEEP
               ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
@@ -66,7 +66,7 @@ public final class Reversal {
   }
 
   private static List<Dependency> dependencies(
-      StackChanges changes, ServiceStep step, Action action) {
+      StackChanges changes, ServiceStep step, Action action, @Nullable ServiceId culprit) {
     if (onlyRestarts(step)) {
       return step.dependencies().stream()
           .filter(Dependency::restart)
@@ -74,7 +74,7 @@ public final class Reversal {
           .toList();
     }
     return Stream.concat(
-            dependents(changes, step),
+            dependents(changes, step, culprit),
             changes.services().stream()
                 .filter(other -> action == Action.REVERT && comesBackFirst(other)))
         .map(other -> new Dependency(other.name(), Dependency.Condition.STARTED, false))
@@ -82,14 +82,19 @@ public final class Reversal {
         .toList();
   }
 
-  /** Returns the services that depend on one, passing over those that only restart. */
-  private static Stream<ServiceStep> dependents(StackChanges changes, ServiceStep step) {
+  /**
+   * Returns the services that depend on one, passing over those that only restart. It adds those
+   * that depend on the culprit, which does not wait for them itself.
+   */
+  private static Stream<ServiceStep> dependents(
+      StackChanges changes, ServiceStep step, @Nullable ServiceId culprit) {
     Set<String> passed = new HashSet<>(Set.of(step.name()));
     for (boolean hasGrown = true; hasGrown; ) {
       hasGrown =
           passed.addAll(
               changes.services().stream()
-                  .filter(other -> onlyRestarts(other) && passed.stream().anyMatch(other::follows))
+                  .filter(other -> onlyRestarts(other) || other.id().equals(culprit))
+                  .filter(other -> passed.stream().anyMatch(other::follows))
                   .map(ServiceStep::name)
                   .toList());
     }

@@ -41,7 +41,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -322,7 +321,11 @@ public record Rollout(
    */
   public List<String> awaited(ServiceStep step) {
     if (step.action() != Action.REMOVE) {
-      return Stream.concat(dependenciesOf(step).stream(), holders(step)).distinct().toList();
+      return Stream.of(
+              failedDependency(step).stream(), dependenciesOf(step).stream(), holders(step))
+          .flatMap(names -> names)
+          .distinct()
+          .toList();
     }
     List<ServiceStep> others =
         changes.services().stream()
@@ -344,29 +347,60 @@ public record Rollout(
             .toList();
   }
 
+  /**
+   * Returns the service that has failed the deployment, if this step has to wait for its rollback.
+   * A dependent waits, because its old version may not start without that service, unless the
+   * failed one needs a port or storage back first.
+   */
+  private Optional<String> failedDependency(ServiceStep step) {
+    DeploymentFailed failure = deployment.failure();
+    if (failure == null || step.action() != Action.REVERT || runsOnce(step)) {
+      return Optional.empty();
+    }
+    return changes.services().stream()
+        .filter(failed -> failed.id().equals(failure.service()) && failed.action() == Action.REVERT)
+        .filter(failed -> !isFinished(failed.name()) && !mayOverlap(step, failed))
+        .filter(failed -> holders(failed).findAny().isEmpty())
+        .map(ServiceStep::name)
+        .filter(
+            name ->
+                allDependencies(deployment.changes(), step.name())
+                    .anyMatch(each -> each.service().equals(name)))
+        .findFirst();
+  }
+
   private Optional<Readiness> ending(ServiceStep step) {
     return applied(step).flatMap(it -> new RemovalOrder(this).ending(step, it.time()));
   }
 
   /** Returns the unmet dependencies, also those behind services that stay as they are. */
   private List<String> dependenciesOf(ServiceStep step) {
-    Set<String> unmet = new LinkedHashSet<>();
-    Set<Dependency> seen = new HashSet<>();
-    Deque<Dependency> open = new ArrayDeque<>(step.dependencies());
+    return allDependencies(changes, step.name())
+        .filter(
+            each -> {
+              ServiceStep other = changes.service(each.service()).orElseThrow();
+              return !isFinished(other.name())
+                  && !meets(other, each.condition())
+                  && !mayOverlap(step, other);
+            })
+        .map(Dependency::service)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the direct and indirect dependencies of a service that are part of these changes. */
+  private static Stream<Dependency> allDependencies(StackChanges changes, String service) {
+    Set<Dependency> all = new LinkedHashSet<>();
+    Deque<Dependency> open =
+        new ArrayDeque<>(changes.service(service).orElseThrow().dependencies());
     while (!open.isEmpty()) {
       Dependency next = open.removeFirst();
       ServiceStep other = changes.service(next.service()).orElse(null);
-      if (other == null || !seen.add(next)) {
-        continue;
-      }
-      open.addAll(other.dependencies());
-      if (!isFinished(other.name())
-          && !meets(other, next.condition())
-          && !mayOverlap(step, other)) {
-        unmet.add(other.name());
+      if (other != null && all.add(next)) {
+        open.addAll(other.dependencies());
       }
     }
-    return List.copyOf(unmet);
+    return all.stream();
   }
 
   /**
@@ -401,7 +435,7 @@ public record Rollout(
         && !runsOnce(step)
         && !runsOnce(dependency)
         && !dependency.stops()
-        && (isApplied(dependency) || !dependency.changes())
+        && isApplied(dependency)
         && rolledOut.computeIfAbsent(dependency.id(), _ -> watch(dependency).isRolledOut());
   }
 
