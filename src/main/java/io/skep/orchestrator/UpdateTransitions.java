@@ -34,7 +34,7 @@ record UpdateTransitions(
 
   void begin() {
     set(
-        new UpdateStatus(UpdateState.UPDATING, service.now(), null, "update in progress"),
+        new UpdateStatus(UpdateState.UPDATING, service.now(), null, UpdateStatus.IN_PROGRESS),
         service.desiredIndex());
   }
 

@@ -30,6 +30,9 @@ public record UpdateStatus(
   /** Begins the reason of an update that has failed before it replaced any task. */
   public static final String MISSING_IMAGE = "a missing image: ";
 
+  /** The message of an update that has begun, as in Docker Swarm. */
+  public static final String IN_PROGRESS = "update in progress";
+
   private static final String HAS_IMAGE = "; the nodes have its image";
 
   /** Creates a status. */

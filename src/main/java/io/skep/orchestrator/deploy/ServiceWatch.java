@@ -168,7 +168,7 @@ final class ServiceWatch {
   boolean isRolledOut() {
     return switch (readiness().state()) {
       case READY -> true;
-      case STARTING, WATCHED -> hasOnlyNewTasks();
+      case STARTING, WATCHED -> lastFailure().isEmpty() && hasOnlyNewTasks();
       case RETRYING, CRASHING, FAILED -> false;
     };
   }
@@ -213,14 +213,7 @@ final class ServiceWatch {
           nextTimeout());
     }
     if (isUpdating) {
-      return new Readiness(
-          State.WATCHED,
-          (service.awaitsPromotion() ? "" : counts() + "; ")
-              + (hasOnlyNewTasks()
-                  ? "monitoring them"
-                  : Objects.requireNonNull(service.updateStatus()).words()),
-          latest(),
-          nextTimeout());
+      return new Readiness(State.WATCHED, updateWords(), latest(), nextTimeout());
     }
     return live.stream()
         .map(this::provenAt)
@@ -231,6 +224,18 @@ final class ServiceWatch {
                 new Readiness(
                     restarts() > 0 ? State.RETRYING : State.STARTING, counts(), latest(), until))
         .orElseGet(() -> is(State.READY, counts()));
+  }
+
+  /** Describes an update whose tasks all serve, with the status only if that tells something. */
+  private String updateWords() {
+    String status = Objects.requireNonNull(service.updateStatus()).words();
+    if (service.awaitsPromotion()) {
+      return status;
+    }
+    if (hasOnlyNewTasks()) {
+      return counts() + "; monitoring them";
+    }
+    return status.equals(UpdateStatus.IN_PROGRESS) ? counts() : counts() + "; " + status;
   }
 
   /** Whether it ended unplanned without a successor. A global slot may have gone with its node. */
