@@ -57,7 +57,7 @@ public final class NodeGossip implements AutoCloseable {
    * compete for the CPU with the node's join and its first tasks.
    *
    * @param allowed which nodes may take part
-   * @param isReady whether a new manager has finished its join
+   * @param isReady whether the managers have registered this node in its role
    */
   public void start(NodeContext context, Predicate<Identity> allowed, BooleanSupplier isReady) {
     SwarmState state = context.state();
@@ -65,7 +65,7 @@ public final class NodeGossip implements AutoCloseable {
     startWhen(
         state.member() ? Duration.ZERO : REGISTRATION,
         settings.patience(),
-        () -> state.member() || !state.isManager() || isReady.getAsBoolean(),
+        () -> state.member() || isReady.getAsBoolean(),
         () ->
             Gossip.start(
                 new GossipAddress(state.bindHost(), state.gossipPort()),
