@@ -1,7 +1,9 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.spec.FailureAction;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import java.time.Instant;
 import java.util.Comparator;
@@ -48,9 +50,15 @@ final class UpdateFailures {
     return endedEarly(task) || limit.isOver(task);
   }
 
-  /** As in Swarm, any end within the monitoring time counts, unless the task was cut short. */
+  /**
+   * As in Swarm, any end within the monitoring time counts, unless the task was cut short, or was
+   * stopped because the service has fewer slots now.
+   */
   boolean endedEarly(SlotTask slotTask) {
     Task task = slotTask.task();
+    if (task.outcome() == TaskOutcome.STOPPED && task.desired() == TaskState.REMOVE) {
+      return false;
+    }
     Instant since = task.runningAt();
     Instant ended = task.endedAt();
     return switch (task.outcome()) {
