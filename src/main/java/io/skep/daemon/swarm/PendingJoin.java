@@ -2,7 +2,6 @@ package io.skep.daemon.swarm;
 
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
-import io.skep.daemon.manager.ManagerPreload;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.NodeKeys;

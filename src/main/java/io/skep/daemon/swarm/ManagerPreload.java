@@ -1,15 +1,15 @@
-package io.skep.daemon.manager;
+package io.skep.daemon.swarm;
 
 import io.skep.journal.EventSerializer;
 import io.skep.raft.ratis.PeerTls;
 import java.lang.management.ManagementFactory;
 
 /** Initializes libraries on a second core while a new manager fetches its keys and opens files. */
-public final class ManagerPreload {
+final class ManagerPreload {
   private ManagerPreload() {}
 
   /** Begins in the background, in the order in which the manager's start needs them. */
-  public static void begin() {
+  static void begin() {
     Thread.ofPlatform()
         .daemon()
         .name("skep-preload")
