@@ -3,14 +3,10 @@ package io.skep.daemon;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
 import io.skep.node.StartupException;
-import java.util.List;
 import picocli.CommandLine;
 
 /** The main class of the daemon, and of the commands that read its data while it is stopped. */
 public final class DaemonMain {
-  private static final List<Class<?>> ALL =
-      List.of(DaemonCommand.class, JournalCommand.class, RestoreCommand.class, ConfigCommand.class);
-
   private DaemonMain() {}
 
   /**
@@ -18,19 +14,12 @@ public final class DaemonMain {
    * failed start or a refused command.
    */
   public static void main(String[] arguments) {
-    // Reading the annotations of the other commands would delay the daemon's start.
-    boolean isDaemon = arguments.length > 0 && arguments[0].equals("daemon");
-    System.exit(commandLine(isDaemon ? List.of(DaemonCommand.class) : ALL).execute(arguments));
+    System.exit(commandLine().execute(arguments));
   }
 
   /** Returns all commands that are no clients of the API. */
   public static CommandLine commandLine() {
-    return commandLine(ALL);
-  }
-
-  private static CommandLine commandLine(List<Class<?>> commands) {
     CommandLine line = new CommandLine(new SkepCommand());
-    commands.forEach(line::addSubcommand);
     line.setParameterExceptionHandler(
         (wrong, given) -> {
           String name = wrong.getCommandLine().getCommandSpec().qualifiedName();
@@ -48,6 +37,13 @@ public final class DaemonMain {
     return line.setExecutionStrategy(Terminal::run);
   }
 
-  @CommandLine.Command(name = "skep")
+  @CommandLine.Command(
+      name = "skep",
+      subcommands = {
+        DaemonCommand.class,
+        JournalCommand.class,
+        RestoreCommand.class,
+        ConfigCommand.class
+      })
   private static final class SkepCommand {}
 }
