@@ -160,6 +160,37 @@ final class InterruptedUpdateTest {
     assertThat(state(id)).isEqualTo("rollback_completed");
   }
 
+  /** A plan for fewer replicas has removed a new task, and the slot is needed again. */
+  @Test
+  void aNewTaskThatIsScaledAwayFailsNoUpdate() {
+    swarm.join("n1", 4, Map.of());
+    Specs web =
+        Specs.replicated("web", 3)
+            .update(new UpdateConfig(1, 0, "pause", 30 * SECOND, 0, "stop-first"));
+    ServiceId id = swarm.create(web.build());
+    swarm.settle(LONG);
+    swarm.update(id, web.image("alpine:2").build());
+    while (running(id).stream().noneMatch(task -> task.revision() == 2)) {
+      if (!swarm.step()) {
+        swarm.clock().advance(Duration.ofSeconds(1));
+      }
+    }
+    TaskId removed =
+        swarm.view().tasksOf(id).stream()
+            .filter(task -> swarm.view().task(task).orElseThrow().value().revision() == 2)
+            .findFirst()
+            .orElseThrow();
+    swarm.commands().task(removed, new DesireTaskState(TaskState.REMOVE), swarm.user());
+    while (swarm.view().task(removed).orElseThrow().value().state() == TaskState.RUNNING) {
+      swarm.agents().step();
+    }
+
+    swarm.settle(LONG);
+
+    assertThat(state(id)).isEqualTo("completed");
+    assertThat(running(id)).hasSize(3).allMatch(task -> task.revision() == 2);
+  }
+
   /** Stores only these commands of the next plan, like a leader that stops amid them. */
   private void storeOfNextPlan(ServiceId id, Class<? extends TaskCommand> stored) {
     new ServicePlanner(() -> new TaskId("replacement"))
