@@ -207,6 +207,11 @@ public final class Main {
         && command.getCommandSpec().findOption("--compose-file") != null) {
       return List.of("-c"); // docker compose has -f where docker stack deploy has -c.
     }
+    if (word.startsWith("--")) {
+      return Spelling.meant(word.split("=", 2)[0], optionNames(command.getCommandSpec()))
+          .map(List::of)
+          .orElseGet(unknown::getSuggestions);
+    }
     if (command.getParent() != null || word.startsWith("-")) {
       return unknown.getSuggestions();
     }
@@ -216,6 +221,12 @@ public final class Main {
         .or(() -> Spelling.meant(word, names))
         .or(() -> names.stream().filter(name -> name.startsWith(word)).findFirst())
         .stream()
+        .toList();
+  }
+
+  private static List<String> optionNames(CommandSpec command) {
+    return Stream.of(command.optionsMap(), command.negatedOptionsMap())
+        .flatMap(options -> options.keySet().stream())
         .toList();
   }
 

@@ -73,6 +73,8 @@ final class ChosenCommandTest {
     "node ls, docker node",
     "restor, restore",
     "revis, revisions",
+    "deploy --nooverlap shop, --no-overlap",
+    "deploy --timeot=5m shop, --timeout",
     "deploy -f compose.yaml shop, -c",
     "deploy --file=compose.yaml shop, -c"
   })
