@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The resources and ports that one task occupies on a node.
  *
+ * @param generic the generic resources (such as GPUs) assigned to the task; null for none
  * @param active whether the task counts for the ranking of nodes; a task that was told to stop only
  *     occupies resources
  */
@@ -37,8 +38,8 @@ record Claim(
   }
 
   /**
-   * Whether a task that has ended keeps its claim until it is replaced, so that no waiting task
-   * takes the room beside its data.
+   * Whether an ended task keeps its claim until it is replaced, so that no other task takes the
+   * resources on the node that has its local volumes.
    */
   static boolean isKept(Task task) {
     return task.state().isTerminal()

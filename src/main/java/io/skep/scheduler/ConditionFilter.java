@@ -5,7 +5,7 @@ import io.skep.state.SickNodes;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Accepts nodes that no condition keeps from starting the tasks. */
+/** Accepts nodes without a condition (a reported fault, such as a full disk) that blocks tasks. */
 record ConditionFilter(boolean usesNetworks) implements Filter {
   private static final int MAX_NAMED = 3;
 
@@ -28,7 +28,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
     return node.blockingCondition(usesNetworks).isEmpty();
   }
 
-  /** Whether the node lacks even the conditions that most nodes share, and that pass the check. */
+  /** Stricter than {@link #check}, which tolerates a condition that most nodes share. */
   boolean isHealthy(NodeInfo node) {
     return node.node().conditions().isEmpty()
         || SickNodes.hindering(node.node(), usesNetworks).findAny().isEmpty();

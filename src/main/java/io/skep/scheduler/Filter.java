@@ -26,7 +26,7 @@ interface Filter {
     return explain(refused.size());
   }
 
-  /** Formats {@code WORDS on N nodes}. */
+  /** Formats {@code MESSAGE on N nodes}. */
   static String on(String words, int nodes) {
     return words + " on " + nodes + (nodes == 1 ? " node" : " nodes");
   }

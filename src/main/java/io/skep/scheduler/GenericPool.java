@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The free generic resources of a node: named ones, or only a count. Mutable. */
+/** The free generic resources (such as GPUs) of a node, either named or counted. Mutable. */
 final class GenericPool {
   private final Map<String, Long> counted = new TreeMap<>();
   private final Map<String, NavigableSet<String>> named = new TreeMap<>();
@@ -32,9 +32,7 @@ final class GenericPool {
     return names == null ? counted.getOrDefault(kind, 0L) : names.size();
   }
 
-  /**
-   * Returns the resources that a task gets; may only be called if {@link #has} is true for them.
-   */
+  /** Returns the resources for a task, or null if none are requested. Requires {@link #has}. */
   @Nullable List<GenericResource> choose(Map<String, Long> wanted) {
     if (wanted.isEmpty()) {
       return null;

@@ -19,14 +19,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which volumes of a group a task may take. A slot that has had one takes no other. */
+/**
+ * Decides which cluster volumes a task may get for a mount that names a volume group. A volume
+ * remembers the slots that have used it (its {@link Keeper}s), and such a slot gets no other.
+ */
 final class GroupMembers {
   private GroupMembers() {}
 
   /**
-   * Returns the volumes that a mount may get, the best first.
-   *
-   * @param taken those that other mounts of the task have got
+   * Returns a mount's candidates, the best first. {@code taken} went to the task's other mounts.
    */
   static List<VolumeId> of(VolumeUses uses, Task task, ClusterMount mount, Set<VolumeId> taken) {
     SwarmView view = uses.view();
@@ -68,7 +69,7 @@ final class GroupMembers {
         .findFirst();
   }
 
-  /** A volume that nobody has had comes first, then one with data of the same service. */
+  /** Ranks a volume: 0 if never used, 1 if used only by the task's service, otherwise 2. */
   private static int strangeness(Volume volume, Task task) {
     if (volume.keepers().isEmpty()) {
       return 0;
@@ -78,7 +79,7 @@ final class GroupMembers {
         : 2;
   }
 
-  /** Whether the task would be in the way of a slot that may come back to the volume. */
+  /** Whether the task would block a slot that may return to the volume. */
   private static boolean isReserved(SwarmView view, Volume volume, Task task, ClusterMount mount) {
     return !volume.mode().allows(mount.writes(), true)
         && volume.keepers().stream().anyMatch(keeper -> mayReturn(view, keeper, volume, task));
@@ -103,7 +104,7 @@ final class GroupMembers {
             .anyMatch(each -> each.slot() == slot && each.desired() != TaskState.REMOVE);
   }
 
-  /** The previous spec counts, as a rollback must find the data. */
+  /** Whether the current or previous spec mounts the volume; a rollback must find its data. */
   private static boolean mountsIt(Service service, Volume volume) {
     return Stream.concat(Stream.of(service.spec()), Stream.ofNullable(service.previousSpec()))
         .flatMap(spec -> ClusterMount.of(spec.taskTemplate()).stream())

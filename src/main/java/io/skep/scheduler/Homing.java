@@ -33,8 +33,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a pending task returns to the node that has its slot's local volumes, waits for
- * that node, or goes elsewhere.
+ * Decides whether a pending task returns to its <em>home</em> (the node that has its slot's local
+ * volumes), waits for that node, or starts elsewhere without the data. The service's {@link
+ * DataPolicy} says whether the task may leave: never, after a timeout, or freely.
  *
  * @param leadsSince when this leader began to schedule
  */
@@ -47,23 +48,18 @@ record Homing(
     Instant now) {
   static final String CLOSED = "waiting for the move of a volume that it mounts";
 
-  /** What becomes of a task. */
   sealed interface Choice {}
 
-  /** It goes to this node. */
+  /** The task goes to its home. */
   record Return(NodeInfo node) implements Choice {}
 
-  /**
-   * It stays pending.
-   *
-   * @param until null if only an event ends the wait
-   */
+  /** The task stays pending, until the given time or, if that is null, until an event. */
   record Wait(NodeId node, String error, @Nullable Instant until) implements Choice {}
 
-  /** It may go to any node, for this reason. */
+  /** The task may go to any node, for the given reason. */
   record Leave(String why) implements Choice {}
 
-  /** Returns the choice for a task; empty if its slot has no data that it mounts. */
+  /** Returns the choice for a task; empty if nothing ties it to a node. */
   Optional<Choice> choose(Task task) {
     Optional<Choice> usual = withoutMoves(task);
     return view.shared().moves().underWay().isEmpty()
@@ -71,7 +67,10 @@ record Homing(
         : duringMoves(task, usual).or(() -> usual);
   }
 
-  /** A slot whose data are to move never goes without them, and no task uses a closed copy. */
+  /**
+   * Makes a task wait while its volumes move to another node, or while a node that it could go to
+   * has a copy that the move has made unusable. Empty if no move affects the task.
+   */
   private Optional<Choice> duringMoves(Task task, Optional<Choice> usual) {
     MoveSpec.Host to = Moves.destination(view, task).orElse(null);
     boolean isFree =
@@ -122,8 +121,8 @@ record Homing(
   }
 
   /**
-   * A backup job goes to the node with the data. It waits while their slot runs without the data
-   * that it once had, so that an empty database does not become the latest backup.
+   * Sends a backup job to the node with the data. The job waits while the backed-up slot runs
+   * without its earlier data, so that an empty database does not become the latest backup.
    */
   private Optional<Choice> ofBackup(Task task) {
     Service job = view.service(task.serviceId()).map(it -> it.value()).orElse(null);
@@ -147,8 +146,8 @@ record Homing(
   }
 
   /**
-   * A job without data of its own goes to a node on which a service has its volume, and waits for
-   * that node, so that it does not back up an empty namesake.
+   * Ties a job without data of its own to a node on which a service has the job's volume, so that
+   * the job does not back up an empty volume of the same name on another node.
    */
   private Optional<Choice> ofJob(Task task) {
     Service job =
@@ -179,7 +178,7 @@ record Homing(
       return new Leave(DataPolicy.LABEL + "=freely");
     }
     if (home.isNamed()) {
-      policy = new DataPolicy.Never(); // Nobody has chosen to run this slot without its data.
+      policy = new DataPolicy.Never(); // A label names this home, so never leave it.
     }
     NodeInfo node = host(home);
     if (node == null) {
@@ -191,7 +190,7 @@ record Homing(
         node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
     Optional<NodeInfo> left = exclusion.flatMap(_ -> movedFrom(home, node, pipeline));
     if (left.isPresent()) {
-      // As after a rollback: the spec is from when the data were there.
+      // The spec still requires the node that the data have left, as after a rollback.
       String words =
           "they have moved from %s; allow %s, or move them back with skep data move"
               .formatted(left.get().facts().hostname(), home.hostname());
@@ -208,13 +207,13 @@ record Homing(
     List<Claim> earlier = earlier(task, node);
     Optional<String> refusal = refusalWithout(earlier, pipeline, node);
     if (refusal.isPresent() && node.node().isReady() && earlier.stream().anyMatch(Claim::active)) {
-      // The slot still serves, so nothing is gained by giving up its data.
+      // The previous task still serves, so leaving the data behind would gain nothing.
       return new Wait(node.id(), waiting(home, refusal.get()) + "the previous task runs on", null);
     }
     if (refusal.isPresent()
         && node.node().isReady()
         && !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node)) {
-      // The data is intact, and the node says how to repair it.
+      // The data are intact, and the node's condition says how to repair the node.
       return new Wait(
           node.id(), waiting(home, refusal.get()) + "see skep why " + home.hostname(), null);
     }
@@ -223,8 +222,9 @@ record Homing(
           ? waitAtMost(patience, task, pipeline, node, home, refusal.get())
           : ruledOut(service, policy, home, refusal.get());
     }
-    // A node that was down may still run the old container, and two must not open one database.
-    // The task of a stop-first update is held back by its desired state, and can pull its image.
+    // Wait for the old container, which may still run on a node that was down, because two must not
+    // open one database. The new task of a stop-first update need not wait here: its desired state
+    // holds it back, and it can pull its image in the meantime.
     boolean isHeldBack =
         task.isMadeByUpdate() && task.desired() == TaskState.READY && !view.startsFirst(service);
     boolean stopping = earlier.stream().anyMatch(claim -> !claim.active());
@@ -235,7 +235,7 @@ record Homing(
     return new Wait(node.id(), stopping ? stop : TaskStatus.NEEDS_ROOM, null);
   }
 
-  /** Returns a node that the spec allows in place of the home, and that a move has emptied. */
+  /** If the spec excludes the home, returns an allowed node from which the data were moved. */
   private Optional<NodeInfo> movedFrom(Home home, NodeInfo present, Pipeline pipeline) {
     return home.movedFrom().isEmpty() || pipeline.exclusion(present).isEmpty()
         ? Optional.empty()
@@ -245,7 +245,7 @@ record Homing(
             .findFirst();
   }
 
-  /** Returns the volumes that the task lacks on this node. */
+  /** Returns the volumes that the task would leave behind if it ran on the given node. */
   List<LeftData> leftBehind(Task task, NodeInfo on, String why) {
     return homes(task).stream()
         .filter(home -> !on.equals(host(home)))
@@ -267,12 +267,12 @@ record Homing(
         : data.of(LocalVolumes.withHomes(task.spec()));
   }
 
-  /** Finds the node. A host that joined again, or on which the swarm was restored, has a new id. */
+  /** Returns the home's node, whose ID changes when the host rejoins or the swarm is restored. */
   private @Nullable NodeInfo host(Home home) {
     return nodes.get(new LocalData(view).node(home));
   }
 
-  /** Returns the claims of the slot on the node, also those of a removed service of its name. */
+  /** Returns the slot's claims on the node, including those of a removed same-named service. */
   private List<Claim> earlier(Task task, NodeInfo node) {
     List<Claim> earlier = new ArrayList<>();
     for (TaskId id : view.tasksOn(node.id())) {
@@ -308,13 +308,13 @@ record Homing(
 
   private Choice waitAtMost(
       Duration patience, Task task, Pipeline pipeline, NodeInfo node, Home home, String why) {
-    // Only the view's times follow a step of the clock.
+    // Read the time from the view, because only the view is corrected when the clock jumps.
     Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
-    // The time in which a sick node was ready does not count: its reboot must not cost the data.
+    // Time spent ready but unhealthy does not count, so that a reboot does not cost the data.
     boolean wasSick = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
     boolean countsFromChange = changed.isBefore(task.createdAt()) ? node.node().isDown() : wasSick;
     Instant since = countsFromChange ? changed : task.createdAt();
-    // If the time ran out while nobody led, as in a power cut, the node may be about to start.
+    // Restart a timeout that expired without a leader: after a power cut the node may be booting.
     Instant until = (since.plus(patience).isBefore(leadsSince) ? leadsSince : since).plus(patience);
     String end =
         nodes.values().stream().anyMatch(pipeline::fits)

@@ -12,19 +12,14 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which nodes could take slots together with their data. Not thread-safe. */
+/** Checks which nodes could run slots whose local volumes are to move there. Not thread-safe. */
 public final class MoveTargets {
-  /**
-   * A slot that is to move.
-   *
-   * @param task its present one; null if it has none, so that only its placement counts
-   */
+  /** A slot that is to move. If it has no current task, only its placement rules are checked. */
   public record Mover(String name, TaskGroup group, @Nullable Task task) {}
 
   private final Map<NodeId, NodeInfo> nodes;
   private final VolumeUses volumes;
 
-  /** Starts from the tasks of the view. */
   public MoveTargets(SwarmView view) {
     this.nodes = Scheduler.of(view).nodes();
     this.volumes = new VolumeUses(view);

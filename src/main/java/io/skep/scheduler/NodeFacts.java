@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFacts {
   private NodeFacts() {}
 
-  /** Returns the present properties of the node. */
   public static ConstrainedNode of(NodeId id, Node node) {
     NodeDescription description = node.description();
     Platform platform = description == null ? null : description.platform();

@@ -75,7 +75,7 @@ final class NodeInfo {
     return available;
   }
 
-  /** See {@link SickNodes#blocking(Node, boolean)}. */
+  /** Returns a reported fault of the node, such as a full disk, that keeps tasks from starting. */
   Optional<NodeCondition> blockingCondition(boolean usesNetworks) {
     return sickNodes.get().blocking(node, usesNetworks);
   }
@@ -100,9 +100,7 @@ final class NodeInfo {
     return active;
   }
 
-  /**
-   * Returns the active tasks for a ranking, in which a task's usual node counts as the emptiest.
-   */
+  /** Returns the task count for ranking; -1 on the preferred node, so that it ranks as emptiest. */
   int load(@Nullable NodeId usual) {
     return id.equals(usual) ? -1 : active;
   }
@@ -111,7 +109,10 @@ final class NodeInfo {
     return activeByService.getOrDefault(service, 0);
   }
 
-  /** Tasks that are leaving must not keep their replacements out of their own zone. */
+  /**
+   * Returns the service's task count for spreading; 0 on a drained node, so that the leaving tasks
+   * do not keep their replacements out of the same zone.
+   */
   int stayingOf(ServiceId service) {
     return node.isDrained() ? 0 : activeOf(service);
   }

@@ -6,7 +6,6 @@ import java.util.List;
 
 /** What all tasks on a node have reserved, as the scheduler counts it. */
 public record NodeReservations(int tasks, long nanoCpus, long memoryBytes) {
-  /** Adds them up. */
   public static NodeReservations of(SwarmView view, NodeId node) {
     List<Reservation> all =
         view.tasksOn(node).stream()

@@ -17,17 +17,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The tasks that need a node, and which of them are worth another attempt. */
+/** The tasks that need a node, and which of them the next scheduling round should try. */
 final class PendingTasks {
   private final Map<TaskId, Versioned<Task>> all = new LinkedHashMap<>();
 
-  /** The place of each task in {@link #all}, and the tasks that are due by these places. */
+  /** Each task's position in {@link #all}. {@link #untried} has the due tasks by position. */
   private final Map<TaskId, Long> places = new HashMap<>();
 
   private final Map<Long, TaskId> untried = new TreeMap<>();
   private long nextPlace;
 
-  /** Those that wait for their plan or their data; events of their service concern them. */
+  /** The tasks that are on {@link #hold}, by the service whose changes trigger their retry. */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
@@ -60,12 +60,12 @@ final class PendingTasks {
     return entry(id).value();
   }
 
-  /** Leaves the task alone until room may have come. */
+  /** Skips the task in later rounds until capacity may have been freed. */
   void tried(TaskId id) {
     Optional.ofNullable(places.get(id)).ifPresent(untried::remove);
   }
 
-  /** Like {@link #tried}, with the reason why it got no node. */
+  /** Like {@link #tried}, and records why the task got no node. */
   void waits(TaskId id, String reason) {
     tried(id);
     reasons.put(id, reason);
@@ -76,20 +76,18 @@ final class PendingTasks {
     return Optional.ofNullable(reasons.get(id)).filter(why -> !why.equals(task(id).status().err()));
   }
 
-  /**
-   * Tries the task again in any round, and asks for one when its service or a task of it changes.
-   */
+  /** Retries the task in any round, and requests one when its service or a sibling changes. */
   void hold(TaskId id) {
     tried(id);
     watch(id, task(id).serviceId());
   }
 
-  /** Asks for a round when this service or a task of it changes, for a task that is held. */
+  /** Requests a round for a held task when the given service or one of its tasks changes. */
   void watch(TaskId id, ServiceId service) {
     held.computeIfAbsent(service, key -> new HashSet<>()).add(id);
   }
 
-  /** Asks for a round at this time, for a task that is held. */
+  /** Requests a round for a held task at the given time. */
   void retryAt(TaskId id, Instant time) {
     deadlines.put(id, time);
   }
@@ -126,7 +124,7 @@ final class PendingTasks {
     return due;
   }
 
-  /** Follows a step of the clock, given the tasks with their moved times. */
+  /** Adjusts to a jump of the clock; {@code moved} has the tasks with their adjusted times. */
   void shift(Duration step, Map<TaskId, Versioned<Task>> moved) {
     all.replaceAll(moved::getOrDefault);
     deadlines.replaceAll((_, time) -> time.plus(step));

@@ -35,7 +35,6 @@ final class Pipeline {
             .toList());
   }
 
-  /** Returns the same pipeline with one more filter at its end. */
   Pipeline and(Filter last) {
     return last.applies()
         ? new Pipeline(Stream.concat(filters.stream(), Stream.of(last)).toList())
@@ -68,7 +67,9 @@ final class Pipeline {
         .map(filter -> filter.explain(node).replace(Filter.on("", 1), ""));
   }
 
-  /** Returns the result of each filter for the node; that for conditions only if it has any. */
+  /**
+   * Returns each filter's result for the node; omits the conditions filter if the node has none.
+   */
   List<Verdict.Check> checks(NodeInfo node) {
     return filters.stream()
         .filter(
@@ -79,10 +80,7 @@ final class Pipeline {
         .toList();
   }
 
-  /**
-   * Returns why these nodes cannot run the tasks: the most frequent reason first, separated by ";
-   * ".
-   */
+  /** Returns why the nodes cannot run the tasks, most frequent reason first, joined by "; ". */
   String explain(Iterable<NodeInfo> nodes) {
     List<List<NodeInfo>> refused = new ArrayList<>();
     filters.forEach(_ -> refused.add(new ArrayList<>()));

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Repeats a scheduling decision, to explain it. Restores the state that the scheduler had from the
- * log, and adds the tasks that it had placed before in the same round.
+ * Repeats a past scheduling decision in order to explain it. Rebuilds the scheduler's state from
+ * the event log, and adds the tasks that were placed earlier in the same round.
  *
- * <p>The result is exact with two exceptions, which cannot be seen in the log: an earlier placement
- * of the same round that was refused because its task had to stop; and, if the leader changed
- * within the five minutes before, failures of tasks that had been removed by then.
+ * <p>The result is exact except for two things that the log does not show: an earlier placement of
+ * the round that was refused because its task had to stop; and, if the leader changed in the
+ * preceding five minutes, failures of tasks that had been removed by then.
  */
 public final class PlacementReplay {
   private final LoggedEvent assigned;
@@ -33,10 +33,7 @@ public final class PlacementReplay {
     this.schedulingRound = round(assigned, event);
   }
 
-  /**
-   * Returns the scheduling round. Events of early versions do not contain it; for these it is
-   * assumed that the scheduler knew all events before.
-   */
+  /** For events of early releases, which record no round, assumes that all events were known. */
   private static SchedulingRound round(LoggedEvent assigned, TaskAssigned event) {
     SchedulingRound known = event.round();
     return known == null ? new SchedulingRound(assigned.index() - 1, 0) : known;
@@ -51,12 +48,7 @@ public final class PlacementReplay {
     Iterator<LoggedEvent> after(long index);
   }
 
-  /**
-   * Returns the scheduler's verdicts on all nodes.
-   *
-   * @param task the event that assigned the task
-   * @return empty if the task is not in the log
-   */
+  /** Returns the verdicts on all nodes for an assignment event; empty if its task is not found. */
   public static Optional<List<Verdict>> verdicts(LoggedEvent task, Past past) {
     return task.recorded().event() instanceof TaskAssigned event
         ? new PlacementReplay(task, event).decideAgain(past)
@@ -90,7 +82,7 @@ public final class PlacementReplay {
     Instant now = Optional.ofNullable(event.status().timestamp()).orElse(Instant.EPOCH);
     TaskId id = new TaskId(assigned.id());
     Optional<Task> pending = view.task(id).map(Versioned::value);
-    // Earlier versions placed tasks without regard to their data.
+    // Earlier releases ignored local volumes; if the chosen node does not fit, do the same.
     return pending
         .map(task -> scheduler.explain(task, now))
         .filter(
@@ -98,10 +90,7 @@ public final class PlacementReplay {
         .or(() -> pending.map(task -> scheduler.explain(TaskGroup.of(task), now)));
   }
 
-  /**
-   * Records a task that was placed earlier in the same round; returns false after the end of the
-   * round.
-   */
+  /** Collects a task placed earlier in the same round. Returns false once the round is over. */
   private boolean noteEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
     if (!(next.recorded().event() instanceof TaskAssigned other)) {
       return true;

@@ -23,7 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@link Scheduler#place}. Tasks that return to their data have the first choice. */
+/**
+ * One scheduling round. Each pending task is first classified: it waits, goes straight to the node
+ * with its local volumes or its reusable container, or joins a group of equal tasks. {@link
+ * #finish} then spreads the groups over the remaining capacity.
+ */
 final class PlacementRound {
   private final PendingTasks pending;
   private final RecentFailures failures;
@@ -37,7 +41,7 @@ final class PlacementRound {
   private final Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
   private final Map<TaskId, String> leaving = new HashMap<>();
 
-  /** Places under a limit of replicas per node, kept for the slots that wait for that node. */
+  /** Claims that hold a place under max-replicas-per-node for tasks that wait for that node. */
   private final List<Claim> seats = new ArrayList<>();
 
   PlacementRound(PendingTasks pending, RecentFailures failures, SlotIndex slots, Homing homing) {
@@ -96,7 +100,7 @@ final class PlacementRound {
         .filter(node -> Pipeline.of(group).fits(node));
   }
 
-  /** Whether a task that should start first can get its cluster volumes only from the old one. */
+  /** Whether a start-first update's task can get its cluster volumes only if the old task stops. */
   private boolean needsRoom(Task task) {
     if (!task.isMadeByUpdate()) {
       return false;
@@ -215,12 +219,12 @@ final class PlacementRound {
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
-        pending.hold(id); // A seat may be given up, or the label changed.
+        pending.hold(id); // A placeholder may go, or the data label change.
       }
     }
   }
 
-  /** A node with a condition that most nodes share gets only what no healthy one can take. */
+  /** Returns the healthy nodes, then those with a fault, which get only the leftover tasks. */
   private List<List<NodeInfo>> healthyFirst(TaskGroup group) {
     Map<Boolean, List<NodeInfo>> byHealth =
         nodes.values().stream()
@@ -228,7 +232,7 @@ final class PlacementRound {
     return Stream.of(true, false).map(byHealth::get).toList();
   }
 
-  /** Each slot has volumes of its own, so such tasks are placed one by one. */
+  /** Places one task with cluster volumes. Each slot has its own, so they are not batched. */
   private void placeWithVolumes(TaskId id) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
@@ -265,7 +269,7 @@ final class PlacementRound {
     }
   }
 
-  /** Returns the nodes that suit all who share the task's volume; none if they do not care. */
+  /** Returns the nodes that suit all services sharing the task's volume; none if unconstrained. */
   private List<NodeInfo> forSharers(Task task) {
     List<ConstraintFilter> wanted = VolumeSharers.constraints(homing.view(), task);
     return wanted.isEmpty()

@@ -13,19 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a scheduling round. */
 public record Placements(List<Placed> placed, List<Waiting> waiting) {
-  /** Copies the lists. */
   public Placements {
     placed = List.copyOf(placed);
     waiting = List.copyOf(waiting);
   }
 
   /**
-   * A task and its node.
+   * A task and the node chosen for it.
    *
-   * @param resources the generic resources that it gets, null for none
-   * @param preassigned whether the node was given, as for global services
-   * @param leftBehind the volumes of its slot that are on other nodes
-   * @param volumes its cluster volumes
+   * @param resources the generic resources that the task gets; null for none
+   * @param preassigned whether the task already had its node, as for global services
+   * @param leftBehind the local volumes of the task's slot that stay on other nodes
+   * @param volumes the task's cluster volumes
    */
   public record Placed(
       TaskId task,
@@ -34,16 +33,15 @@ public record Placements(List<Placed> placed, List<Waiting> waiting) {
       boolean preassigned,
       List<LeftData> leftBehind,
       List<TaskVolume> volumes) {
-    /** Returns the command that stores this. */
+    /** Returns the command that assigns the task to the node. */
     public TaskCommand command(TaskStatus status, @Nullable SchedulingRound round) {
       return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind, volumes);
     }
   }
 
-  /** A task that no node can run now, with Swarm's message. */
+  /** A task that no node can run at the moment, with the reason in Swarm's words. */
   public record Waiting(TaskId task, String error) {}
 
-  /** Whether there is nothing to store. */
   public boolean isEmpty() {
     return placed.isEmpty() && waiting.isEmpty();
   }

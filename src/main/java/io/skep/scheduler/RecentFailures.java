@@ -8,7 +8,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts the recent failures of tasks per service and node. Mutable. */
+/**
+ * Counts recent task failures per node and service revision, so that the scheduler can avoid a node
+ * on which a service keeps failing. Mutable.
+ */
 final class RecentFailures {
   /** A node is avoided only after this many failures. */
   static final int LIMIT = 5;

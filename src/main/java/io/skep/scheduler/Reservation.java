@@ -11,12 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The resources that one task reserves.
- *
- * @param nanoCpus CPUs in 1e-9
- * @param generic the number of each kind of generic resource
- */
+/** The resources that one task reserves. {@code generic} counts generic resources by kind. */
 record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> generic) {
   private static final Reservation NONE = new Reservation(0, 0, Map.of());
 

@@ -18,7 +18,6 @@ record ResourceDemand(ServiceId service, Reservation reservation, List<HostModeP
     return new ResourceDemand(service, Reservation.of(spec), HostModePort.of(endpoint));
   }
 
-  /** Returns the claim of an active task on this node, with these generic resources. */
   Claim on(NodeId node, @Nullable List<GenericResource> generic) {
     return claim(node, generic, true);
   }

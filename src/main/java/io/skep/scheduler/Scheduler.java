@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Finds nodes for pending tasks. Keeps a model of nodes and tasks, which is updated with each
  * event.
  *
- * <p>Not thread-safe. All of its state is derived from the view: {@link #of} creates an equal
- * scheduler at any time. A placement reserves its resources at once, so that the next round does
- * not use them again; if the placement is refused, {@link #refresh} releases them.
+ * <p>Not thread-safe. All state is derived from the view, so {@link #of} can create an equal
+ * scheduler at any time. A placement reserves its resources immediately, so that the next round
+ * does not use them again; if the placement is refused, {@link #refresh} releases them.
  */
 public final class Scheduler {
   private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
@@ -41,7 +41,7 @@ public final class Scheduler {
   private final RecentFailures failures = new RecentFailures();
   private final SlotIndex slots = new SlotIndex();
 
-  /** Tasks that keep their claim after their end, whose failure is counted already. */
+  /** Ended tasks that still hold their resources, and whose failure is already counted. */
   private final Set<TaskId> ended = new HashSet<>();
 
   private Instant leadsSince;
@@ -54,12 +54,11 @@ public final class Scheduler {
     this.leadsSince = leadsSince;
   }
 
-  /** Creates a scheduler with the state of the view. */
   public static Scheduler of(SwarmView view) {
     return of(view, Instant.MIN);
   }
 
-  /** Creates the scheduler of a leader that begins at this time. */
+  /** Creates the scheduler of a leader that took office at the given time. */
   public static Scheduler of(SwarmView view, Instant leadsSince) {
     Scheduler scheduler = new Scheduler(view, leadsSince);
     view.nodes()
@@ -79,11 +78,7 @@ public final class Scheduler {
     return scheduler;
   }
 
-  /**
-   * Updates the state with these events.
-   *
-   * @param view the view after the events
-   */
+  /** Updates the model with these events, given the view that results from them. */
   public void follow(SwarmView view, List<LoggedEvent> events) {
     see(view);
     for (LoggedEvent event : events) {
@@ -94,7 +89,7 @@ public final class Scheduler {
           pending.changed(new ServiceId(event.id()));
           slots.forget(new ServiceId(event.id()));
           if (!view.shared().volumes().all().isEmpty()) {
-            pending.roomMayHaveCome(); // Its slots may have given up their volumes of a group.
+            pending.roomMayHaveCome(); // Its slots may have released cluster volumes.
           }
         }
         case SWARM, VOLUME, MOVE, DATA -> pending.roomMayHaveCome();
@@ -103,7 +98,7 @@ public final class Scheduler {
     }
   }
 
-  /** Takes over the view. If that goes by another clock, the times that are kept here move too. */
+  /** Switches to a newer view. If the clock has jumped, shifts all stored times by the jump. */
   private void see(SwarmView view) {
     Duration step = Duration.ofMillis(view.clockOffset() - seen.clockOffset());
     seen = view;
@@ -147,7 +142,7 @@ public final class Scheduler {
       load.describe(node);
     } else {
       NodeInfo fresh = newInfo(id, node);
-      // Nothing is reserved on a new node but what the view has.
+      // A new node has no placements in flight, so the view knows all of its claims.
       Stream<Claim> all =
           load == null
               ? view.tasksOn(id).stream().filter(claims::containsKey).map(claims::get)
@@ -161,7 +156,7 @@ public final class Scheduler {
     return new NodeInfo(id, node, () -> sickNodes);
   }
 
-  /** A node is avoided after any end that it may have a part in, as in Swarm. */
+  /** Counts a task's end against its node if the node may have caused it, as Swarm does. */
   private void noteFailure(Task task) {
     boolean counts =
         switch (task.outcome()) {
@@ -208,7 +203,7 @@ public final class Scheduler {
     return pending.hasWork();
   }
 
-  /** Returns when {@link #place} has work even without an event, as a wait for a node ends. */
+  /** Returns when the first wait for a node times out, so that {@link #place} must run again. */
   public Optional<Instant> wakeAt() {
     return pending.firstDeadline(task -> true);
   }
@@ -219,9 +214,9 @@ public final class Scheduler {
   }
 
   /**
-   * Places all tasks that can be placed. Tasks that failed before are tried again only if resources
-   * may have become free since. A task that waits for the same reason as before is not reported
-   * again.
+   * Places all tasks that can be placed. Tasks that found no node before are tried again only if
+   * resources may have been freed since. A task that waits for the same reason as before is not
+   * reported again.
    */
   public Placements place(Instant now) {
     PlacementRound round = new PlacementRound(pending, failures, slots, homing(now));
@@ -230,8 +225,8 @@ public final class Scheduler {
   }
 
   /**
-   * Returns the healthy nodes first, then Swarm's ranking: nodes without repeated failures, then
-   * those with the fewest tasks of the service, then those with the fewest tasks.
+   * Orders healthy nodes first, then as Swarm does: nodes without repeated failures, then those
+   * with the fewest tasks of the service, then those with the fewest tasks.
    */
   Comparator<NodeInfo> rank(TaskGroup group, @Nullable NodeId usual, Instant now) {
     ConditionFilter conditions = ConditionFilter.of(group);
@@ -251,7 +246,7 @@ public final class Scheduler {
     return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, usual, now));
   }
 
-  /** Returns the verdicts for one task, with a check for its data if they bind it to a node. */
+  /** Returns the verdicts for one task, with an extra check if its data tie it to a node. */
   public List<Verdict> explain(Task task, Instant now) {
     Homing homing = homing(now);
     NodeId usual = new Turnover(homing.view(), slots).usualNode(task).orElse(null);

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds the tasks of a slot without a search through its service. A service is indexed when it is
- * first asked for, which only an update does, and until it changes.
+ * Finds the tasks of a slot without scanning the whole service. A service is indexed on the first
+ * lookup, which only happens during an update, and stays indexed until the service changes.
  */
 final class SlotIndex {
   private final Map<ServiceId, Map<Long, Set<TaskId>>> services = new HashMap<>();
 
-  /** Takes note of a task that may be new. */
+  /** Adds a task if its service is indexed. Adding a task twice has no effect. */
   void add(TaskId id, Task task) {
     Map<Long, Set<TaskId>> slots = services.get(task.serviceId());
     if (slots != null) {
@@ -31,7 +31,7 @@ final class SlotIndex {
     services.remove(service);
   }
 
-  /** Returns the tasks in the slot of this one, itself included. */
+  /** Returns all tasks in the given task's slot, including that task. */
   List<Versioned<Task>> beside(SwarmView view, Task task) {
     if (services.putIfAbsent(task.serviceId(), new HashMap<>()) == null) {
       for (TaskId id : view.tasksOf(task.serviceId())) {

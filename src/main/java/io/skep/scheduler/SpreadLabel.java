@@ -18,10 +18,7 @@ record SpreadLabel(String descriptor, boolean ofEngine, String key) {
   private static final String NODE_LABEL = "node.labels.";
   private static final String ENGINE_LABEL = "engine.labels.";
 
-  /**
-   * Returns the labels of a placement, in the order of its preferences; invalid descriptors are
-   * ignored.
-   */
+  /** Returns the labels of a placement's preferences, in order. Ignores invalid descriptors. */
   static List<SpreadLabel> of(@Nullable Placement placement) {
     List<PlacementPreference> preferences = placement == null ? null : placement.preferences();
     List<SpreadLabel> labels = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The suitable nodes for a group of tasks, as a tree with one level per spread preference. A task
- * goes to the branch with the fewest tasks of its service that still has room, and there to the
+ * goes to the branch with the fewest tasks of its service that still has capacity, and there to the
  * best node. Nodes without the label form a branch of their own. Without preferences the tree is a
  * single heap.
  *
@@ -57,7 +57,7 @@ final class SpreadTree {
     private final String value;
     private final Map<String, Branch> all = new HashMap<>();
 
-    /** The branches that contain a node with room. */
+    /** The child branches that contain a node with capacity. */
     private final PriorityQueue<Branch> open = new PriorityQueue<>();
 
     private final PriorityQueue<Seat> seats = new PriorityQueue<>();
@@ -115,11 +115,11 @@ final class SpreadTree {
   private SpreadTree() {}
 
   /**
-   * Creates the tree for these tasks.
+   * Creates the tree for a group of tasks.
    *
-   * @param all the nodes, in the order that decides between equal ones
+   * @param all the nodes, in the order that breaks ties
    * @param penalty the number of recent failures; nodes with a lower one are preferred
-   * @param usual see {@link Turnover#usualNode}
+   * @param usual a node that wins among those with equally many tasks of the service; may be null
    */
   static SpreadTree of(
       Collection<NodeInfo> all,
@@ -154,17 +154,13 @@ final class SpreadTree {
     return branch;
   }
 
-  /** Removes and returns the best node, for one task; empty if no node has room. */
+  /** Removes and returns the best node for one task; empty if no node has capacity. */
   Optional<NodeInfo> take() {
     taken = root.take();
     return Optional.ofNullable(taken).map(seat -> seat.node);
   }
 
-  /**
-   * Puts the last node back after it got its task.
-   *
-   * @param hasRoom whether it can run another one
-   */
+  /** Puts the last taken node back after it got its task, if it can run another. */
   void placed(boolean hasRoom) {
     Seat seat = taken;
     if (seat != null) {

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells for one round which services wait for others, by {@link StartAfter}. A service that has had
- * a task on a node waits no more, so a database that fails does not keep its clients from being
- * replaced.
+ * Determines, for one scheduling round, which services must wait for others to run because of the
+ * {@link StartAfter} label. A service that has had a task on a node no longer waits, so that a
+ * failing database does not keep the tasks of its clients from being replaced.
  */
 final class StartOrder {
   private final SwarmView view;
@@ -30,7 +30,6 @@ final class StartOrder {
     return awaited.computeIfAbsent(task.serviceId(), this::firstAwaited);
   }
 
-  /** Returns the status of a task that waits. */
   static String message(String service) {
     return "waiting for service %s to run; remove the label %s to start without it"
         .formatted(service, StartAfter.LABEL);
@@ -45,7 +44,7 @@ final class StartOrder {
         .filter(_ -> tasks(id).stream().noneMatch(task -> task.state().isAfter(TaskState.PENDING)));
   }
 
-  /** Whether all replicas serve. A job is not waited for, as it serves nobody. */
+  /** Whether all replicas are serving. A job always counts as up, because it serves nobody. */
   private boolean isUp(ServiceId id) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();
     List<Task> tasks = tasks(id);

@@ -6,10 +6,9 @@ import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.TaskSpec;
 import org.jspecify.annotations.Nullable;
 
-/** The common properties of tasks that are placed together: those of one revision of a service. */
+/** The common properties of the tasks of one service revision, which are placed together. */
 public record TaskGroup(
     ServiceId service, long revision, TaskSpec spec, @Nullable EndpointSpec endpoint) {
-  /** Returns the group of this task. */
   public static TaskGroup of(Task task) {
     return new TaskGroup(task.serviceId(), task.revision(), task.spec(), task.endpoint());
   }
@@ -19,7 +18,6 @@ public record TaskGroup(
     return new Key(service, revision);
   }
 
-  /** A service and its revision. */
   record Key(ServiceId service, long revision) {
     static Key of(Task task) {
       return new Key(task.serviceId(), task.revision());

@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Relates pending tasks to the earlier tasks of their slots, for one round. The commands of a plan
- * are stored one by one, so a task may appear before the others that were planned with it.
- */
+/** Relates pending tasks to the earlier tasks of their slots, for one scheduling round. */
 final class Turnover {
   private final SwarmView view;
   private final SlotIndex slots;
@@ -35,8 +32,9 @@ final class Turnover {
   }
 
   /**
-   * Whether the rest of the task's plan is still to come, and would change its placement: the order
-   * to stop for the task before it, or the tasks of other slots, which return to their data.
+   * Whether a task must wait for other commands of the plan that created it. A plan's commands are
+   * stored one by one, and two kinds affect placement: the stop of the task's predecessor, and the
+   * tasks of other slots, which must be able to return to their local volumes.
    */
   boolean isEarly(Versioned<Task> entry) {
     Task task = entry.value();
@@ -65,10 +63,10 @@ final class Turnover {
   }
 
   /**
-   * Returns the node that a task of an update prefers to others with as many tasks of its service:
-   * that of its predecessor, if its image is pinned by its ID. The image was sent to the nodes of a
-   * forecast, which then holds whatever other services do meanwhile. A forced update and a
-   * rebalance are meant to move tasks.
+   * Returns the node that an update's task prefers among those with equally many tasks of its
+   * service: its predecessor's node, if the image is pinned by ID (in no registry). Such an image
+   * is sent ahead to the predicted nodes, and this preference keeps the prediction true whatever
+   * other services do. Empty for a forced update or a rebalance, which are meant to move tasks.
    */
   Optional<NodeId> usualNode(Task task) {
     if (!task.isMadeByUpdate() || PinnedImage.in(task.spec()).isEmpty() || isRebalanced(task)) {
@@ -109,7 +107,10 @@ final class Turnover {
             .isPresent();
   }
 
-  /** A slot that has waited must not take the room of one with data while both are removed. */
+  /**
+   * Whether a service with local volumes is being scaled to 0. Its pending tasks are held, so that
+   * they do not take the resources of a slot with data while both are being removed.
+   */
   private boolean isEmptied(Service service) {
     return service.stable().spec().replicas().orElse(1L) == 0
         && !view.shared().homes().of(service.name()).isEmpty();

@@ -12,20 +12,18 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /**
- * The pending tasks whose reasons for waiting are still to be recorded. They are handed out a few
- * at a time, and the services take turns, so that thousands of them delay neither placements nor
- * the reasons of other services. Not thread-safe.
+ * A queue of pending tasks whose reason for waiting is not stored in their status yet. It is
+ * drained in small batches, round-robin by service, so that thousands of waiting tasks delay
+ * neither placements nor the reasons of other services. Not thread-safe.
  */
 public final class UnreportedReasons {
   private final PendingTasks pending;
   private final SequencedMap<ServiceId, SequencedSet<TaskId>> turns = new LinkedHashMap<>();
 
-  /** Creates an empty queue for the tasks of this scheduler. */
   public UnreportedReasons(Scheduler scheduler) {
     this.pending = scheduler.pending();
   }
 
-  /** Adds what a round has just found. */
   public void add(List<Waiting> found) {
     for (Waiting waiting : found) {
       turns
@@ -38,7 +36,7 @@ public final class UnreportedReasons {
     return turns.isEmpty();
   }
 
-  /** Removes and returns the present reasons of tasks that still wait. */
+  /** Removes up to the given number of tasks that still wait, with their current reasons. */
   public List<Waiting> take(int most) {
     List<Waiting> taken = new ArrayList<>();
     while (taken.size() < most && !turns.isEmpty()) {

@@ -25,19 +25,13 @@ public record Verdict(
     int recentFailures,
     int tasksOfService,
     int tasks) {
-  /** Copies the lists. */
   public Verdict {
     checks = List.copyOf(checks);
     branches = List.copyOf(branches);
   }
 
-  /**
-   * The result of one filter.
-   *
-   * @param reason Swarm's message, null if the node passes
-   */
+  /** The result of one filter. The reason is Swarm's message, or null if the node passes. */
   public record Check(String filter, @Nullable String reason) {
-    /** Whether the node passes the filter. */
     public boolean passes() {
       return reason == null;
     }
@@ -52,7 +46,6 @@ public record Verdict(
    */
   public record Branch(String preference, String value, int tasks) {}
 
-  /** Whether the node can run the task. */
   public boolean fits() {
     return refusal().isEmpty();
   }

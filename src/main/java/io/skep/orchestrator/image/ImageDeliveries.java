@@ -14,11 +14,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Says which nodes each {@link ImageNeed} concerns. */
+/** Creates the {@link ImageDelivery} for an {@link ImageNeed} by choosing the target nodes. */
 public final class ImageDeliveries {
   private ImageDeliveries() {}
 
-  /** Begins the delivery that meets a need. This may take a while. */
+  /** May be slow, because for an update it predicts the nodes of the new tasks. */
   public static ImageDelivery of(ImageNeed need, SwarmView view, Instant now, Effort effort) {
     PinnedImage image = need.image();
     return switch (need) {

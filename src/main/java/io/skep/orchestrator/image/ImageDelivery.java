@@ -27,15 +27,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides, step by step, how an image gets to the nodes that need it. It believes only what nodes
- * have answered since it began, as anybody may have removed an image. Not thread-safe.
+ * Decides, step by step, how an image that is in no registry is copied to the nodes that need it.
+ * The caller runs each step and records the results. Only responses received during this delivery
+ * are trusted, because anybody may have removed the image from a node. Not thread-safe.
  */
 public final class ImageDelivery {
   private static final int MOST_ASKED = 64;
   private static final int MOST_SENT = 16;
   private static final int MOST_PER_SENDER = 4;
 
-  /** A sender gets a second try for a receiver, as it then reads the image in another way. */
+  /**
+   * The score of a failure that a node caused; a transient failure scores 1. A sender gets two such
+   * attempts per receiver, because its second attempt reads the image in another way.
+   */
   private static final int FAULT = 3;
 
   private static final int MOST_OF_A_PAIR = 2 * FAULT;
@@ -47,7 +51,7 @@ public final class ImageDelivery {
   private final List<Placement> placements;
   private final Map<NodeId, Boolean> has = new TreeMap<>();
 
-  /** The nodes that have left a question unanswered, with whether they are worth asking again. */
+  /** The nodes that did not respond to a query, each mapped to whether a retry is worthwhile. */
   private final Map<NodeId, Boolean> silences = new HashMap<>();
 
   private final Map<Way, Integer> failures = new HashMap<>();
@@ -55,40 +59,35 @@ public final class ImageDelivery {
   private boolean isDisturbed;
   private boolean hasPaused;
 
-  /** Whether a second node must keep the image, if there is one that could. */
+  /** How many nodes must keep the image. */
   public enum Copies {
     ONE,
     TWO_IF_POSSIBLE,
     TWO
   }
 
-  /** A sender and a receiver. */
   public record Way(NodeId from, NodeId to) {}
 
-  /** What is to be done next. */
+  /** The next action for the caller. */
   public sealed interface Step {
-    /** Have these nodes keep the image if they have it, and report each answer. */
+    /** Tell these nodes to retain the image if they have it, and record each response. */
     record Ask(List<NodeId> nodes) implements Step {}
 
-    /** Run these transfers, and report the end of each. */
+    /** Run these transfers, and record the result of each. */
     record Send(List<Way> ways) implements Step {}
 
-    /** Let a moment pass. */
+    /** Wait briefly before the next step. */
     record Pause() implements Step {}
 
-    /**
-     * Nothing is left to do.
-     *
-     * @param error empty if the nodes have the image
-     */
+    /** The delivery is over. The error is empty if it succeeded. */
     record End(String error) implements Step {}
   }
 
   /**
-   * Begins one.
+   * Starts a delivery.
    *
-   * @param placements those of the services with the image; a second copy is best where they may
-   *     run
+   * @param placements the placement rules of the services that use the image; a second copy
+   *     preferably goes to a node that meets them
    */
   public ImageDelivery(
       PinnedImage image, Collection<NodeId> targets, Copies copies, List<Placement> placements) {
@@ -98,40 +97,33 @@ public final class ImageDelivery {
     this.placements = placements;
   }
 
-  /** Notes whether a node has the image. */
   public void answered(NodeId node, boolean hasImage) {
     has.put(node, hasImage);
     silences.remove(node);
   }
 
-  /** Notes that a node has given no answer, and why. */
   public void silent(NodeId node, String why, boolean isWorthRetrying) {
     silences.put(node, isWorthRetrying);
     errors.put(node, why);
   }
 
-  /** Notes a transfer that has succeeded. */
   public void sent(Way way) {
     has.put(way.to(), true);
   }
 
-  /**
-   * Notes a transfer that has failed.
-   *
-   * @param passing whether neither node is at fault, so that it may well succeed later
-   */
+  /** Records a failed transfer. A failure is transient if neither node is at fault. */
   public void failed(Way way, String error, boolean passing) {
     failures.merge(way, passing ? 1 : FAULT, Integer::sum);
     errors.put(way.to(), error);
     isDisturbed |= passing;
     if (passing) {
-      // Either node may be gone, which the next question finds out.
+      // Either node may be gone, so both are queried again.
       has.remove(way.from());
       has.remove(way.to());
     }
   }
 
-  /** Returns what is to be done now. Nodes that are down neither give nor need anything. */
+  /** Returns the next step. Nodes that are down neither send nor receive the image. */
   public Step next(SwarmView view) {
     if (isDisturbed) {
       isDisturbed = false;
@@ -147,7 +139,7 @@ public final class ImageDelivery {
     List<NodeId> unknown = up.stream().filter(node -> !has.containsKey(node)).toList();
     List<NodeId> fresh = unknown.stream().filter(node -> !silences.containsKey(node)).toList();
     if (open.stream().anyMatch(fresh::contains)) {
-      // What a deployment brings is most often new, so its senders are looked for at once.
+      // A deployment's image is usually new, so managers are queried too, as likely senders.
       return ask(
           fresh.stream()
               .filter(
@@ -162,7 +154,7 @@ public final class ImageDelivery {
     boolean needsSender =
         holders.isEmpty() || lacking.stream().anyMatch(to -> senders(holders, to).isEmpty());
     if ((needsSender || needsSpare) && !fresh.isEmpty()) {
-      // The managers come first, as images are built there.
+      // Query the managers first, because images are built there.
       List<NodeId> managers = fresh.stream().filter(node -> isManager(view, node)).toList();
       return ask((managers.isEmpty() ? fresh : managers).stream());
     }
@@ -196,9 +188,7 @@ public final class ImageDelivery {
                     .formatted(absent(view), undelivered(view, candidates.getFirst())));
   }
 
-  /**
-   * No task lands on a node that is not ready or has no engine, so it is passed over in the end.
-   */
+  /** Whether to skip a node that failed to respond and is not ready or has no engine. */
   private boolean isAway(SwarmView view, NodeId id) {
     Node node = node(view, id);
     return (!node.isReady() || node.condition(NodeCondition.Type.ENGINE_UNAVAILABLE).isPresent())
@@ -209,7 +199,7 @@ public final class ImageDelivery {
     return new Step.Ask(nodes.limit(MOST_ASKED).toList());
   }
 
-  /** Asks silent nodes again after a pause, and in the end gives up with this error. */
+  /** Pauses, then queries the nodes again. Ends with the error if none is worth a retry. */
   private Step askAgain(List<NodeId> silent, Supplier<String> error) {
     List<NodeId> left = silent.stream().filter(node -> silences.getOrDefault(node, true)).toList();
     if (left.isEmpty()) {
@@ -219,7 +209,7 @@ public final class ImageDelivery {
     return hasPaused ? new Step.Pause() : ask(left.stream());
   }
 
-  /** Returns the nodes that may still be tried for a receiver, the most promising first. */
+  /** Returns the holders that may still send to a receiver, the lowest failure score first. */
   private List<NodeId> senders(List<NodeId> holders, NodeId to) {
     ToIntFunction<NodeId> failed = from -> failures.getOrDefault(new Way(from, to), 0);
     return holders.stream().mapToInt(failed).sum() >= MOST_OF_A_RECEIVER
@@ -248,7 +238,7 @@ public final class ImageDelivery {
     return new Step.Send(ways);
   }
 
-  /** Returns the nodes that are not down: first those where the image may run, then managers. */
+  /** Returns the live nodes: first those that may run the image, then managers, then by ID. */
   private List<NodeId> ranked(SwarmView view) {
     return view.nodes().keySet().stream()
         .filter(id -> !node(view, id).isDown() && !node(view, id).isLeaving())
@@ -265,7 +255,7 @@ public final class ImageDelivery {
             || placements.stream().anyMatch(it -> Eligibility.meets(id, node, it)));
   }
 
-  /** A second copy needs a node that is well, and whose engine has the platform of the first. */
+  /** Returns the healthy nodes that could hold a second copy: those with the holder's platform. */
   private List<NodeId> spares(SwarmView view, List<NodeId> up, List<NodeId> holders) {
     return up.stream()
         .filter(id -> !holders.contains(id) && !isAway(view, id))
@@ -291,7 +281,7 @@ public final class ImageDelivery {
         + (away.isEmpty() ? "" : ", except perhaps " + away + ", which cannot be asked");
   }
 
-  /** Names a node that would have had a copy for its tasks. */
+  /** Returns a message prefix that names an unavailable target node; empty if there is none. */
   private String absent(SwarmView view) {
     return targets.stream()
         .filter(id -> view.node(id).isPresent() && (node(view, id).isDown() || isAway(view, id)))

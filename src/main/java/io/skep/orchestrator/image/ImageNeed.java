@@ -23,15 +23,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Why nodes must get an image that is pinned by its ID. Nothing else has one sent. */
+/**
+ * A reason to copy a pinned image (one that is named by its ID and is in no registry) between
+ * nodes. Images are copied for no other reason.
+ */
 public sealed interface ImageNeed {
-  /** Returns the image. */
   PinnedImage image();
 
-  /** Returns the index of the event behind it; empty once it has passed. */
+  /** Returns the log index of the event that caused the need; empty once the need is gone. */
   OptionalLong cause(SwarmView view);
 
-  /** A deployment waits for it, with a second copy. */
+  /** A step of a deployment waits until its nodes have the image and a second copy exists. */
   record OfDeployment(DeploymentId id, ImageStep step) implements ImageNeed {
     @Override
     public PinnedImage image() {
@@ -46,11 +48,7 @@ public sealed interface ImageNeed {
           : OptionalLong.empty();
     }
 
-    /**
-     * Returns what records its end.
-     *
-     * @param error empty if the nodes have the image
-     */
+    /** Returns the command that finishes the step, or fails the deployment if there is an error. */
     public DeploymentCommand ended(String error) {
       return error.isEmpty()
           ? new DeploymentCommand.FinishStep(
@@ -59,7 +57,7 @@ public sealed interface ImageNeed {
     }
   }
 
-  /** This revision of a service has an {@link ImageWait}. */
+  /** The update to this revision of a service waits until the nodes have the image. */
   record OfUpdate(ServiceId id, long revision, PinnedImage image) implements ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
@@ -68,14 +66,14 @@ public sealed interface ImageNeed {
           .findAny();
     }
 
-    /** Returns the wait; empty once it has passed. */
+    /** Returns the update's wait for the image; empty once the update no longer waits. */
     public Optional<ImageWait> in(SwarmView view) {
       return ImageWait.of(view, id)
           .filter(_ -> view.service(id).orElseThrow().value().revision() == revision);
     }
   }
 
-  /** Tasks have landed on a node, and are not prepared yet. */
+  /** Tasks with the image are assigned to the node and have not finished preparing. */
   record OfTasks(NodeId node, PinnedImage image) implements ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
@@ -87,7 +85,7 @@ public sealed interface ImageNeed {
     }
   }
 
-  /** A service has the image, or would roll back to it, so two nodes should keep it. */
+  /** A service uses the image or would roll back to it, so two nodes should keep a copy. */
   record OfRelease(ServiceId id, PinnedImage image) implements ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
@@ -98,7 +96,7 @@ public sealed interface ImageNeed {
     }
   }
 
-  /** Returns all that somebody waits for. */
+  /** Returns all needs that block a deployment, an update or a task. */
   static Stream<ImageNeed> all(SwarmView view) {
     return Stream.of(
             ofDeployments(view),
@@ -108,7 +106,7 @@ public sealed interface ImageNeed {
         .distinct();
   }
 
-  /** Returns those that an event may have begun. */
+  /** Returns the needs that an event may have created. */
   static Stream<ImageNeed> after(SwarmView view, LoggedEvent event) {
     if (event.kind() == EntityKind.TASK) {
       return view.task(new TaskId(event.id())).flatMap(task -> of(view, task.value())).stream();
@@ -119,7 +117,7 @@ public sealed interface ImageNeed {
     return event.kind() == EntityKind.DEPLOYMENT ? ofDeployments(view) : Stream.empty();
   }
 
-  /** Returns the images of a service's spec and of its previous one. */
+  /** Returns the needs for the pinned images in a service's current and previous specs. */
   static Stream<ImageNeed> releases(SwarmView view, ServiceId id) {
     return view.service(id).filter(_ -> view.allows(Feature.IMAGE_SENDING)).stream()
         .map(Versioned::value)

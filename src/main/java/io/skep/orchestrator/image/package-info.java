@@ -1,4 +1,4 @@
-/** Decides which nodes get an image that no registry has, and from whom. Pure. */
+/** Pure logic that decides how an image that is in no registry is copied from node to node. */
 @NullMarked
 package io.skep.orchestrator.image;
 

@@ -33,19 +33,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The slots of one node that share local volumes, so that none can move without the others.
+ * The slots (replica positions, such as {@code db.1}) on one node that share local volumes, and so
+ * can only move to another node together. A slot's <em>home</em> is the record of which node has a
+ * volume that the slot writes to.
  *
- * @param written the volumes that are a slot's home; the others are only read
- * @param obstacle why they cannot move, as far as the view shows; empty if they can
+ * @param uses each pair of a slot and a volume or host path that it mounts
+ * @param written the volumes that some slot writes to; the others are only read
+ * @param obstacle why the group cannot move, judged from the swarm state alone; empty if it can
  */
 public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
-  /** Copies the collections. */
   public DataGroup {
     uses = List.copyOf(uses);
     written = Set.copyOf(written);
   }
 
-  /** Returns the groups of a node, in the order of their first slots. */
+  /** Returns the groups on a node, sorted by their first slot name. */
   public static List<DataGroup> on(SwarmView view, NodeId node) {
     LocalData local = new LocalData(view);
     List<DataGroup> all = new ArrayList<>();
@@ -74,8 +76,8 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   /**
-   * Returns the groups that must leave a node if it is to keep no data that services need. A volume
-   * that its slot has left behind counts too, although it cannot move.
+   * Returns the groups on a node whose data a service still needs. Includes volumes whose slot has
+   * started elsewhere without them, although these cannot move.
    */
   public static List<DataGroup> neededOn(SwarmView view, NodeId node) {
     LocalData local = new LocalData(view);
@@ -94,7 +96,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
             .formatted(record.name(), user.service()));
   }
 
-  /** Returns the node that has the volumes which a slot has used last. */
+  /** Returns the node that has the slot's most recently used volume. */
   public static Optional<NodeId> nodeOf(SwarmView view, String service, long slot) {
     return view.shared().homes().of(service).getOrDefault(slot, SlotData.NONE).homes().stream()
         .findFirst()
@@ -125,7 +127,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
     }
   }
 
-  /** Adds a group, merged with all that have a slot or a volume in common with it. */
+  /** Adds a group to the list, merging it with all groups that share a slot or a volume. */
   private static void join(List<DataGroup> all, DataGroup added) {
     List<DataGroup> related = new ArrayList<>(all.stream().filter(added::touches).toList());
     all.removeAll(related);
@@ -137,7 +139,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
             related.stream().map(DataGroup::obstacle).max(String::compareTo).orElseThrow()));
   }
 
-  /** A shared directory ties no slots together, as it is not copied. */
+  /** Whether two groups share a slot or a named volume. Host paths are never copied or compared. */
   private boolean touches(DataGroup other) {
     for (Use use : uses) {
       for (Use each : other.uses) {
@@ -164,7 +166,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         .map(Versioned::value);
   }
 
-  /** Whether a service needs these data: one that exists, and that does not do without them. */
+  /** Whether an existing service mounts a written volume, and its data policy requires the data. */
   public boolean isNeeded(SwarmView view) {
     return uses.stream()
         .filter(use -> written.contains(use.volume()))
@@ -178,7 +180,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .isPresent());
   }
 
-  /** Returns the paths of the host that their tasks mount, sorted. */
+  /** Returns the host paths that the group's tasks mount, sorted. */
   public List<String> paths(SwarmView view) {
     return movers(view, uses).stream()
         .flatMap(slot -> LocalVolumes.withHomes(slot.group().spec()).stream())
@@ -188,17 +190,15 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         .toList();
   }
 
-  /** Whether this slot is one of them. */
   public boolean has(String service, long slot) {
     return uses.stream().anyMatch(use -> use.slot() == slot && use.service().equals(service));
   }
 
-  /** Returns the names of the slots, sorted. */
   public List<String> slotNames() {
     return uses.stream().map(Use::slotName).distinct().sorted().toList();
   }
 
-  /** Returns the slots to name to people: those that have tasks, unless none has. */
+  /** Returns the slot names to show to users: those with tasks, or all if none has a task. */
   public static List<String> shown(SwarmView view, List<Use> uses) {
     List<Use> filled =
         uses.stream()
@@ -211,12 +211,11 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         .stream().map(Use::slotName).distinct().sorted().toList();
   }
 
-  /** Returns the names of the volumes, sorted. */
   public List<String> volumes() {
     return uses.stream().map(Use::volume).filter(LocalVolumes::isName).distinct().sorted().toList();
   }
 
-  /** Returns what the slots of these uses ask of a node; those that may go anywhere ask nothing. */
+  /** Returns each slot's placement requirements, except for slots not tied to their data. */
   public static List<MoveTargets.Mover> movers(SwarmView view, List<Use> uses) {
     Map<String, MoveTargets.Mover> movers = new TreeMap<>();
     for (Use use : uses) {

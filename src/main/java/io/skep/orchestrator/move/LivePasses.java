@@ -2,9 +2,12 @@ package io.skep.orchestrator.move;
 
 import java.util.List;
 
-/** Decides how often volumes are copied while their tasks run. */
+/**
+ * Decides how many passes copy a volume to another node while its tasks still run. Each pass sends
+ * what changed during the previous one, so that little is left to copy once the tasks stop.
+ */
 public final class LivePasses {
-  /** So much may be left for the stop, in bytes. */
+  /** After a pass of at most this size, the rest is copied with the tasks stopped. */
   private static final long LITTLE = 8 << 20;
 
   private static final int MOST = 6;
@@ -12,10 +15,11 @@ public final class LivePasses {
   private LivePasses() {}
 
   /**
-   * Whether another pass would shorten the stop: the last has sent much, but clearly less than the
-   * one before. The first pass says nothing about how fast the data change.
+   * Whether another pass would shorten the downtime: the last pass was large, but clearly smaller
+   * than the one before. A large first pass is always followed by a second, because it does not
+   * show how fast the data change.
    *
-   * @param sent the bytes of each pass so far
+   * @param sent the bytes sent by each pass so far
    */
   public static boolean needsAnother(List<Long> sent) {
     int passes = sent.size();

@@ -17,14 +17,18 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Finds what keeps volumes from moving. It is asked for the plan, and again before tasks stop. */
+/**
+ * Finds reasons why local volumes cannot move to another node. The checks run when the move is
+ * planned, and again before its tasks stop. A {@link VolumeSurvey} is a node's report on its
+ * volumes, and a {@link Part} is a set of volumes that move together.
+ */
 final class MoveObstacles {
   private MoveObstacles() {}
 
   /**
    * Returns why the volumes cannot leave their node.
    *
-   * @param moves whether a task's slot goes with them
+   * @param moves whether a task's slot moves with the volumes
    */
   static Optional<String> ofSource(
       SwarmView view,
@@ -41,7 +45,7 @@ final class MoveObstacles {
         source, volumes, volume -> lost(view, node, volume).or(() -> inUse(view, volume, stays)));
   }
 
-  /** A move of a lost volume would report success, and leave the slot an empty one. */
+  /** Rejects a volume that has lost its files, because the move would deliver it empty. */
   private static Optional<String> lost(SwarmView view, NodeId node, VolumeSurvey.Volume volume) {
     return new LocalData(view)
         .find(node, volume.name())
@@ -50,7 +54,7 @@ final class MoveObstacles {
         .map(_ -> "has lost its files; see skep data volumes");
   }
 
-  /** Returns why a node cannot take the volumes of a part, whatever their size. */
+  /** Returns why the target node cannot take the volumes of a part. Free space is not checked. */
   static Optional<String> ofTarget(SwarmView view, Part part, VolumeSurvey target) {
     return Optional.of(target.obstacle())
         .filter(why -> !why.isEmpty())
@@ -67,7 +71,7 @@ final class MoveObstacles {
                             : Optional.of("exists there with other data")));
   }
 
-  /** Returns a slot that has its own data under one of these names on a node. */
+  /** Returns a message if a slot already has its own volume with one of these names on the node. */
   static Optional<String> ofHomes(SwarmView view, NodeId node, Collection<String> volumes) {
     LocalData data = new LocalData(view);
     return volumes.stream()
@@ -88,7 +92,7 @@ final class MoveObstacles {
         .min(String::compareTo);
   }
 
-  /** Whether a slot has left this volume on the new node once. That copy is set aside. */
+  /** Whether the target's volume is an old copy of a moving slot. The move renames such a copy. */
   private static boolean isOlderCopy(SwarmView view, Part part, String volume) {
     return new LocalData(view)
         .find(part.to().id(), volume).stream()

@@ -25,26 +25,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a node for each group of volumes, from the view and from what the nodes have. It takes
- * two steps, as the first one says which nodes to ask. Not thread-safe.
+ * Chooses a target node for each group of local volumes that is to leave a node. The caller first
+ * asks the source node and the {@link #candidates} for surveys (reports on their volumes and free
+ * space), then passes the responses to {@link #entries}. Not thread-safe.
  */
 public final class MovePlan {
-  /** How many of the nodes that suit a group are asked for their room. */
+  /** How many suitable nodes per group are asked for their free space. */
   private static final int ASKED = 8;
 
-  /** How many nodes a refusal names. */
   private static final int NAMED = 5;
 
   /**
-   * What becomes of a group.
+   * The plan for one group.
    *
-   * @param slots its slots, as they are named to people
-   * @param paths those of the host that its tasks mount, which are not copied
-   * @param part null if it cannot move
-   * @param refusal why not; empty if it can
-   * @param sizes the bytes of each volume
-   * @param free the bytes that the new node has left afterwards
-   * @param replaces the volumes of which that node has another copy, which is set aside
+   * @param slots the slot names to show to users
+   * @param paths the host paths that the tasks mount, which are not copied
+   * @param part the volumes and their target; null if the group cannot move
+   * @param refusal why the group cannot move; empty if it can
+   * @param sizes the size of each volume in bytes
+   * @param free the bytes that remain free on the target after the move
+   * @param replaces the volumes of which the target has an old copy, which the move renames
    */
   public record Entry(
       List<String> slots,
@@ -65,10 +65,10 @@ public final class MovePlan {
   private final Map<NodeId, Long> files = new HashMap<>();
 
   /**
-   * Plans for these groups of a node.
+   * Creates a planner for groups on the node {@code from}.
    *
-   * @param wanted the node that they are to go to; null for any
-   * @param leavesPaths whether slots may move although directories tie them to the node
+   * @param wanted the target that the user chose; null for any node
+   * @param leavesPaths whether slots may move although they mount host paths, which stay behind
    */
   public MovePlan(
       SwarmView view,
@@ -84,17 +84,17 @@ public final class MovePlan {
     this.targets = new MoveTargets(view);
   }
 
-  /** Returns the volumes to ask for. */
+  /** Returns the volumes that the surveys must cover. */
   public List<String> volumes() {
     return groups.stream().flatMap(group -> group.volumes().stream()).distinct().sorted().toList();
   }
 
-  /** Returns the paths to ask for. */
+  /** Returns the host paths whose existence the candidates must check. */
   public List<String> paths() {
     return groups.stream().flatMap(group -> group.paths(view).stream()).distinct().toList();
   }
 
-  /** Returns the nodes to ask, besides the one that has the volumes. */
+  /** Returns the possible target nodes to survey. */
   public Set<NodeId> candidates() {
     return groups.stream()
         .flatMap(group -> others().filter(node -> unfit(group, node).isEmpty()).limit(ASKED))
@@ -107,9 +107,10 @@ public final class MovePlan {
   }
 
   /**
-   * Returns the plan, given the answers of the nodes. A silent node has an obstacle in its survey.
+   * Returns the plan for each group.
    *
-   * @param paths those that each of the candidates has
+   * @param surveys each node's response; a survey with an obstacle if the node did not respond
+   * @param paths the host paths that exist on each candidate
    */
   public List<Entry> entries(Map<NodeId, VolumeSurvey> surveys, Map<NodeId, List<String>> paths) {
     return groups.stream().map(group -> entry(group, surveys, paths)).toList();
@@ -183,7 +184,10 @@ public final class MovePlan {
                         : ""));
   }
 
-  /** A volume that is only read goes along unless it is empty, or the new node has its own. */
+  /**
+   * Returns what to copy: all written volumes, and each read-only volume that has files on the
+   * source and none on the target.
+   */
   private static List<Use> lacking(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
     return group.uses().stream()
         .filter(
@@ -243,7 +247,7 @@ public final class MovePlan {
         .findFirst();
   }
 
-  /** Returns why a node cannot take a group, as far as the view shows. */
+  /** Returns why a node cannot take a group, judged from the swarm state alone. */
   private Optional<String> unfit(DataGroup group, NodeId node) {
     return node.equals(from)
         ? Optional.of("the data are there already")
@@ -269,7 +273,7 @@ public final class MovePlan {
         : refusal;
   }
 
-  /** Returns a node as a move records it. */
+  /** Returns the node's ID, hostname and address. */
   public Host host(NodeId node) {
     return Moves.host(node, view.node(node).orElseThrow().value());
   }

@@ -4,26 +4,29 @@ import io.skep.entity.move.MoveCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.model.NodeId;
 
-/** What the leader does next for a move. */
+/**
+ * The leader's next action in a move of local volumes from a source node to a target node. A move
+ * consists of parts (sets of volumes that move together), which are copied one after another.
+ */
 public sealed interface MoveStep {
-  /** Nothing, until the view changes. */
+  /** Do nothing until the swarm state changes. */
   record Wait(String why) implements MoveStep {}
 
-  /** Sends a command to the move. */
+  /** Send a command to the move's entity. */
   record Tell(MoveCommand command) implements MoveStep {}
 
-  /** Copies the present part: while its tasks run, or for the last time. */
+  /** Copy the current part: while its tasks run, or, if {@code last}, after they have stopped. */
   record Copy(boolean last) implements MoveStep {}
 
-  /** Has this node give its copy the real names. */
+  /** Tell the target node to rename its copies to the volumes' real names. */
   record Adopt(NodeId node) implements MoveStep {}
 
-  /** Has this node keep its copy of a part under other names. */
+  /** Tell the source node to keep its old copies of a moved part under other names. */
   record SetAside(NodeId node, int part) implements MoveStep {}
 
-  /** Has this node delete its copy. */
+  /** Tell the target node to delete its copies, because the move was aborted. */
   record Discard(NodeId node) implements MoveStep {}
 
-  /** Drains the old node. */
+  /** Drain the source node. */
   record Drain(NodeCommand.UpdateNode update) implements MoveStep {}
 }

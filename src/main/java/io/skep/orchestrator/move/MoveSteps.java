@@ -35,17 +35,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a move does next. All of it follows from the view, so a new leader goes on where the
- * last one was. The node is drained last: a move that fails leaves its slots a node to run on.
+ * Decides the next step in a move of local volumes from a source node to other nodes. A move
+ * consists of parts (sets of volumes that move together). Each part is copied while its tasks run,
+ * copied again after they stop, and then switched over to its target node.
+ *
+ * <p>Every step follows from the swarm state, so a new leader resumes where the last one stopped.
+ * The source is drained last, so that the tasks can still run there if the move fails.
  */
 public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
-  /** For how long a copy beside running tasks may fail, as daemons and hosts restart. */
+  /** How long to retry while the tasks run; long enough for a daemon or host to restart. */
   private static final Duration WHILE_RUNNING = Duration.ofMinutes(5);
 
-  /** For how long a step may fail while the tasks are stopped. */
+  /** How long to retry while the tasks are stopped. */
   private static final Duration WHILE_STOPPED = Duration.ofSeconds(30);
 
-  /** Returns those of a move that is under way. */
+  /** Returns the steps of a move; empty unless the move is in progress. */
   public static Optional<MoveSteps> of(SwarmView view, MoveId id) {
     return Optional.ofNullable(view.shared().moves().underWay().get(id))
         .map(entry -> new MoveSteps(view, id, entry));
@@ -55,19 +59,19 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return entry.value();
   }
 
-  /** Returns the name by which the nodes know the present part. */
   public String name() {
     return name(move().part());
   }
 
-  /** Returns the name by which the nodes know a part, and which its copies bear. */
+  /** Returns the name that identifies a part on the nodes and in the names of its copies. */
   public String name(int part) {
     String printed = id.value().substring(0, Math.min(id.value().length(), 12));
     return part == 0 ? printed : printed + "p" + part;
   }
 
   /**
-   * Returns an order that is due beside the next step, and that does not hold it up if it fails.
+   * Returns the step that renames the source's old copies of a moved part, if one is due. It runs
+   * in addition to {@link #next}, and its failure does not block the move.
    */
   public Optional<MoveStep.SetAside> tidying() {
     return move().untidy().stream()
@@ -77,7 +81,6 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             part -> present(move().spec().from()).map(node -> new MoveStep.SetAside(node, part)));
   }
 
-  /** Returns the step that is due. */
   public MoveStep next() {
     Host from = move().spec().from();
     return switch (move().phase()) {
@@ -95,21 +98,20 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     };
   }
 
-  /** Returns the step that gives up what has not moved yet. */
   public static MoveStep abandon(String reason) {
     return new MoveStep.Tell(new MoveCommand.AbandonMove(reason));
   }
 
-  /** Returns the step that ends a phase. */
   public static MoveStep finish(MoveEvent.Step step) {
     return new MoveStep.Tell(new MoveCommand.FinishPhase(step));
   }
 
   /**
-   * Returns the step after a node has failed to do one. Tidying up is never given up.
+   * Returns the step after a failed one: wait and retry, or abort after a timeout. Cleanup steps
+   * are retried forever.
    *
-   * @param lasting whether the node's disk or engine is at fault, which gets a tenth of the time
-   * @param failingFor since how long all attempts have failed
+   * @param lasting whether the node's disk or engine is at fault, which cuts the timeout to a tenth
+   * @param failingFor the time since the first of the consecutive failures
    */
   public MoveStep failed(String why, boolean lasting, Duration failingFor) {
     MovePhase phase = move().phase();
@@ -121,10 +123,10 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * Returns the volumes whose copies the new node must keep when the move is aborted: a copy is
-   * deleted only if the old node has just shown the original.
+   * Returns the volumes whose copies the target must keep when the move is aborted. A copy is
+   * deleted only if the source has just reported that it has the original.
    *
-   * @param source null if the old node does not answer
+   * @param source the source's report on its volumes; null if the source did not respond
    */
   public List<String> unseen(@Nullable VolumeSurvey source) {
     return move().present().volumes().stream()
@@ -132,14 +134,14 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .toList();
   }
 
-  /** Returns the event by which the present part has moved. */
+  /** Returns the event that records that the current part has moved. */
   public MoveEvent.DataMoved moved(Map<String, String> replaced) {
     Part part = move().present();
     return new MoveEvent.DataMoved(
         move().part(), part.volumes(), move().spec().from(), part.to(), replaced);
   }
 
-  /** Returns the slots of a part that has moved whose tasks do not run yet, each with its state. */
+  /** Returns the slots of a moved part whose tasks do not run yet, each with its status text. */
   public Map<String, String> notBack(Part part) {
     Map<String, String> states = new TreeMap<>();
     for (MoveTargets.Mover slot : DataGroup.movers(view, part.uses())) {
@@ -166,7 +168,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         : Optional.empty();
   }
 
-  /** The host may be away for long, or join again. */
+  /** Returns the host's current node ID, which changes if it rejoins; empty if down or gone. */
   private Optional<NodeId> present(Host host) {
     return Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
   }
@@ -177,8 +179,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * A stop would fail an update or a job, so the move waits for their end. An update whose task
-   * waits for this move has nothing to stop.
+   * Returns a wait while an update or a job uses the volumes, because stopping their tasks would
+   * fail them. An update with no task on the source has nothing to stop, and is not waited for.
    */
   private Optional<MoveStep> busy() {
     for (Use use : move().present().uses()) {
@@ -212,9 +214,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             .isPresent();
   }
 
-  /**
-   * Returns the tasks that have, or may get, a container with one of the volumes on the old node.
-   */
+  /** Returns the tasks on the source that have, or may get, a container with a moving volume. */
   private Stream<Versioned<Task>> users() {
     return view.tasksOn(move().spec().from().id()).stream()
         .flatMap(task -> view.task(task).stream())
@@ -229,8 +229,9 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * The scheduler may have placed a task before it saw the order to stop, and that may be stored
-   * late. So each older task must have been told to stop, even one without a node.
+   * Returns a wait while tasks are stopping, or an abort if a task that will not be stopped uses
+   * the volumes. Also waits for unassigned tasks that predate the order to stop, because the
+   * scheduler may have assigned one whose assignment is not stored yet.
    */
   private Optional<MoveStep> stillRuns() {
     Stream<Task> unplaced =
@@ -269,7 +270,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .orElse(!OneOff.is(task.serviceId()));
   }
 
-  /** Returns the planned slots, and those that have come to share a volume since. */
+  /** Returns the planned slots, and those that have since begun to share a moving volume. */
   private List<Use> slots() {
     return Stream.concat(
             move().present().uses().stream(),
@@ -280,14 +281,14 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .toList();
   }
 
-  /** Returns the tasks whose images the new node needs before anything stops. */
+  /** Returns the tasks whose images the target needs before any task stops. */
   public List<Task> tasks() {
     return DataGroup.movers(view, slots()).stream()
         .flatMap(mover -> Stream.ofNullable(mover.task()))
         .toList();
   }
 
-  /** Returns the step after the copies beside running tasks, given what the nodes have now. */
+  /** Returns the step after the live copy: proceed, or abort if fresh reports show an obstacle. */
   public MoveStep copied(VolumeSurvey source, VolumeSurvey target) {
     MoveStep due = next();
     if (!due.equals(new MoveStep.Copy(false))) {
@@ -310,9 +311,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .orElse(finish(new MoveEvent.DataCopied(move().part())));
   }
 
-  /**
-   * Returns the step after the last copy, which is in vain if a task may have started meanwhile.
-   */
+  /** Returns the step after the final copy, which is void if a task may have started during it. */
   public MoveStep verified() {
     MoveStep due = next();
     return due.equals(new MoveStep.Copy(true))
@@ -320,7 +319,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         : due;
   }
 
-  /** Returns how the slots differ from the plan, so that the move would split their data. */
+  /** Returns a message if a moving slot has gained a volume that the move would leave behind. */
   private Optional<String> outgrown() {
     Part part = move().present();
     List<String> slots = slots().stream().map(Use::slotName).toList();

@@ -1,4 +1,4 @@
-/** Plans which local volumes move where, and what a move does next. */
+/** Plans moves of local volumes from one node to another, and decides each step of a move. */
 @NullMarked
 package io.skep.orchestrator.move;
 

@@ -10,12 +10,12 @@ import io.skep.state.Versioned;
 import java.util.Optional;
 
 /**
- * Why a one-off task must stop although its client is there.
+ * Why a one-off task ({@code skep run}) must stop although its client is still connected.
  *
- * @param cause the index of the event that stops it
+ * @param cause the log index of the event that stops the task
  */
 public record Interruption(String why, long cause) {
-  /** Returns the reason; empty if the task may go on. */
+  /** Returns the interruption of a task; empty if the task may keep running. */
   public static Optional<Interruption> of(SwarmView view, Versioned<Task> entry) {
     Task task = entry.value();
     ServiceId owner = OneOff.owner(task.serviceId());
@@ -40,7 +40,7 @@ public record Interruption(String why, long cause) {
         : Optional.empty();
   }
 
-  /** Whether the task's node cannot report its end. */
+  /** Whether the task's node is down or removed, and so cannot report the task's end. */
   public static boolean isCutOff(SwarmView view, Task task) {
     NodeId id = task.nodeId();
     return id != null && view.node(id).filter(node -> !node.value().isDown()).isEmpty();

@@ -23,20 +23,20 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the slot and the node of a one-off task: where the slot's local volumes are, else beside
- * a task of the service, as that node has the image and the bound directories.
+ * Chooses the slot and the node of a one-off task ({@code skep run}). Prefers the node with the
+ * slot's local volumes (its <em>home</em>), then a node that has run a task of the service, because
+ * that node has the image and the bind-mounted directories.
  */
 record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec template) {
-  /** The outcome. */
   sealed interface Choice {}
 
   /** A null node leaves the choice to the scheduler. */
   record At(long slot, @Nullable NodeId node) implements Choice {}
 
-  /** The task cannot run now. */
+  /** The task cannot run at the moment, for the given reason. */
   record Nowhere(String why) implements Choice {}
 
-  /** Chooses; the client may have asked for a slot, a node or both. */
+  /** Chooses a placement. The slot and the node are null unless the client requested them. */
   Choice choose(@Nullable Long slot, @Nullable NodeId node) {
     long first = spec.replicas().isPresent() ? 1 : 0;
     long last = Math.max(first, spec.replicas().orElse(0L));
@@ -94,8 +94,11 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
   }
 
   /**
-   * Not beside a task that has devices, unless for its files: it may have all of that node's. With
-   * cluster volumes only beside one that has the same now, as they may be out of reach otherwise.
+   * Returns a node that has run a task of the service, or null to let the scheduler choose.
+   *
+   * <p>Skips tasks that hold devices, which may be all that their node has, unless the service
+   * writes to storage. With cluster volumes, only active tasks count, because other nodes may be
+   * unable to reach the volumes.
    */
   private @Nullable NodeId neighbor(long slot) {
     List<ClusterMount> mounts = ClusterMount.of(template);

@@ -33,21 +33,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stops and removes the one-off tasks of a service. It never creates or starts one, so no command
- * runs twice.
+ * Stops and removes the one-off tasks ({@code skep run}) of a service. It never creates or starts a
+ * task, so no command runs twice.
  */
 public final class OneOffPlanner implements Planner<ServiceId> {
-  /** How long the container of a detached command stays after its end, for its output. */
+  /** How long the container of a finished detached command is kept, so its output can be read. */
   private static final Duration KEPT = Duration.ofHours(1);
 
   private static final int MOST_KEPT = 32;
 
-  /** How long a command waits for a cluster volume. Unlike a service, it has a user who waits. */
+  /** How long a command waits for a cluster volume; limited because a user is waiting. */
   private static final Duration FOR_VOLUME = Duration.ofMinutes(2);
 
   private final Function<TaskId, Duration> leaseLeft;
 
-  /** Creates a planner that asks here how long the client of a task is vouched for. */
+  /** Takes a function that returns how long a task's client still counts as connected. */
   public OneOffPlanner(Function<TaskId, Duration> leaseLeft) {
     this.leaseLeft = leaseLeft;
   }
@@ -99,7 +99,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     return new Plan(orders, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
   }
 
-  /** The reason of a wait stays in its status while the node still pulls the image. */
+  /** Checks the mounts, because a task's status still shows the wait during the image pull. */
   private static boolean hasItsVolumes(SwarmView view, TaskId id, Task task) {
     return task.volumes().stream()
         .allMatch(
@@ -117,7 +117,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     return new PlannedCommand.ToTask(id, new TaskCommand.SettleTaskStatus(status), entry.index());
   }
 
-  /** Returns the drain that lets the command finish, as it does a job. */
+  /** Returns the drain of the task's node while it still lets the command finish, like a job. */
   private static Optional<NodeDrain> sparingDrain(SwarmView view, Task task, Instant now) {
     boolean mayGoOn =
         task.isRunnable()
@@ -126,7 +126,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     return NodeDrain.of(view, task.nodeId()).filter(drain -> mayGoOn && !drain.isOver(now));
   }
 
-  /** A detached task needs its client until that has started it. */
+  /** Whether the task is removed when its client goes: always, unless detached and started. */
   private static boolean needsClient(Task task) {
     return !OneOff.DETACHED.equals(task.serviceLabels().get(OneOff.LABEL))
         || task.desired() == TaskState.READY
@@ -138,7 +138,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     if (task.isRunnable()) {
       return Interruption.of(view, entry).map(Interruption::cause);
     }
-    // The container of a task that a manager has rejected still runs.
+    // A task that a manager has rejected may still have a running container to stop.
     return task.state() == TaskState.REJECTED && TaskState.SHUTDOWN.isAfter(task.desired())
         ? Optional.of(entry.index())
         : Optional.empty();

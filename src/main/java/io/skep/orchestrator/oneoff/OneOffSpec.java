@@ -23,12 +23,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the spec of a one-off task from that of its service. */
+/** Derives the spec of a one-off task ({@code skep run}) from the spec of its service. */
 final class OneOffSpec {
   private static final Healthcheck NO_CHECK = new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0);
   private static final RestartPolicy NO_RESTART = new RestartPolicy("none", null, null, null);
 
-  /** As with an exec, only the client gets the output: it may be a dump of a database. */
+  /** As with an exec, only the client gets the output, because it may be a database dump. */
   private static final LogDriver NO_LOG = new LogDriver("none", null);
 
   private OneOffSpec() {}
@@ -57,7 +57,7 @@ final class OneOffSpec {
         labels(own, run),
         run.withEntrypoint() ? own.command() : run.cmd(),
         run.withEntrypoint() ? run.cmd() : null,
-        null, // A host name is also a name in the networks, at which clients would find the task.
+        null, // No hostname, or clients on the networks could resolve that name to this task.
         environment(own, run),
         run.workingDir().isEmpty() ? own.dir() : run.workingDir(),
         run.user().isEmpty() ? own.user() : run.user(),
@@ -83,7 +83,7 @@ final class OneOffSpec {
         own.oomScoreAdj());
   }
 
-  /** Any label may be a proxy's. Skep's own stay, as some of them limit what a task may do. */
+  /** Drops labels, because a proxy may route by them. Keeps Skep's, as some restrict the task. */
   private static Map<String, String> labels(ContainerSpec own, RunRequest run) {
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(own.labels()));
     labels
@@ -106,13 +106,13 @@ final class OneOffSpec {
         .forEach(variable -> byName.put(RunRequest.nameOf(variable), variable));
     for (String variable : run.env()) {
       String name = RunRequest.nameOf(variable);
-      // The node expands templates in values.
+      // Escape "{{", because the node expands templates in values.
       byName.put(name, name + variable.substring(name.length()).replace("{{", "{{\"{{\"}}"));
     }
     return List.copyOf(byName.values());
   }
 
-  /** Reserves only devices: beside a large database there may be no room for a second one. */
+  /** Reserves only devices, because the node may not fit a large service's reservation twice. */
   private static @Nullable ResourceRequirements resources(@Nullable ResourceRequirements own) {
     if (own == null || own.reservations() == null) {
       return own;

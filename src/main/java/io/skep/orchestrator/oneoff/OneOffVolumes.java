@@ -10,12 +10,13 @@ import io.skep.state.Volumes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds why a one-off task could not get the cluster volumes of its service. */
+/** Checks whether a one-off task ({@code skep run}) can get the cluster volumes of its service. */
 record OneOffVolumes(SwarmView view, TaskSpec template) {
   /**
-   * Returns the reason, with its remedy. The scheduler finds all others.
+   * Returns why the task cannot get a volume, and what to do about it. The scheduler detects all
+   * other obstacles.
    *
-   * @param slot the one that the client has named
+   * @param slot the slot that the client requested, or null
    */
   Optional<String> obstacle(@Nullable Long slot) {
     return ClusterMount.of(template).stream()

@@ -24,12 +24,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Admits and finds one-off tasks. */
+/** Creates and finds one-off tasks: single commands that {@code skep run} runs for a service. */
 public final class OneOffs {
-  /** How many a service can have that have not ended. */
+  /** The limit on unfinished one-off tasks per service. */
   static final int MOST_AT_ONCE = 32;
 
-  /** Why no task is created. */
   record NotRunnable(String message) implements Rejection {
     @Override
     public Code code() {
@@ -40,11 +39,11 @@ public final class OneOffs {
   private OneOffs() {}
 
   /**
-   * Decides on a request without a fault. The task waits in state ready, so that its client can
-   * attach before the command writes anything.
+   * Accepts or refuses a request that has already been validated. The task waits in state ready, so
+   * that its client can attach before the command writes anything.
    *
-   * @param owner a service in the view
-   * @param node the one that the request names
+   * @param owner a service that exists in the view
+   * @param node the node that the client requested, or null
    */
   public static Decision<TaskCreated> create(
       SwarmView view, ServiceId owner, TaskId id, RunRequest run, @Nullable NodeId node) {

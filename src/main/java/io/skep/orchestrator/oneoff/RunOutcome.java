@@ -10,22 +10,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a one-off task has ended, for its client.
+ * How a one-off task ({@code skep run}) ended, as reported to its client.
  *
- * @param exitCode null if the command has not run, or if its end is not known
- * @param error null if the command has ended by itself
+ * @param exitCode null if the command did not run, or if its outcome is unknown
+ * @param error null if the command exited on its own
  */
 public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
   private static final String FROM_OUTSIDE = "the container was stopped from outside";
 
   /**
-   * Returns it for a client that has sent a signal itself, which the node cannot tell from others.
+   * Drops the "stopped from outside" error, for a client that sent the signal itself. The node
+   * cannot tell who sent a signal.
    */
   public RunOutcome afterOwnSignal() {
     return FROM_OUTSIDE.equals(error) ? new RunOutcome(exitCode, null) : this;
   }
 
-  /** Returns the outcome; empty while there is something to wait for. */
+  /** Returns the outcome; empty while the task may still start or is running. */
   public static Optional<RunOutcome> of(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     if (entry == null) {

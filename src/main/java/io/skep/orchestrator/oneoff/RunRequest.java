@@ -9,16 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client may choose of a one-off task. None of it reaches further than an exec does.
+ * The options for a one-off task ({@code skep run}). None grants more than an exec does.
  *
- * @param env as {@code NAME=VALUE}; without templates
+ * @param env variables as {@code NAME=VALUE}; templates are not expanded
  * @param consoleSize the rows and columns of the terminal
- * @param slot the replica whose volumes and templates count
- * @param node a node's host name or id
+ * @param slot the replica whose volumes and template values the task uses
+ * @param node a node's hostname or ID
  * @param withEntrypoint whether the command is passed to the entrypoint instead of replacing it
  * @param noInit whether the command is process 1, which ignores the signals that it does not handle
- * @param restores the slot, such as {@code db.1}, for which the command of a backup job fills new
- *     volumes; null for any other command
+ * @param restores for a backup job's restore command, the slot (such as {@code db.1}) whose new
+ *     volumes it fills; null for any other command
  */
 @DockerJson
 public record RunRequest(
@@ -35,16 +35,15 @@ public record RunRequest(
     boolean withEntrypoint,
     boolean noInit,
     @Nullable String restores) {
-  /** The most rows or columns that a terminal can have. */
+  /** The maximum number of rows or columns of a terminal. */
   public static final int LARGEST_CONSOLE = 65_535;
 
   private static final int LONGEST = 128 << 10;
 
-  /** Runtimes read these when they create a container, and add devices of the host. */
+  /** Variables that make container runtimes add host devices to a new container. */
   private static final Pattern FOR_RUNTIME =
       Pattern.compile("NVIDIA_.*|DOCKER_RESOURCE_.*|(?!CUDA_).*_VISIBLE_DEVICES");
 
-  /** Takes what is absent as empty. */
   public RunRequest {
     cmd = cmd == null ? List.of() : List.copyOf(cmd);
     env = env == null ? List.of() : List.copyOf(env);
@@ -54,7 +53,6 @@ public record RunRequest(
     node = Objects.requireNonNullElse(node, "");
   }
 
-  /** Returns what is wrong with it. */
   public Optional<String> fault() {
     if (cmd.isEmpty() || cmd.getFirst().isEmpty()) {
       return fault("Cmd", "empty", "a command and its arguments");

@@ -1,6 +1,4 @@
-/**
- * The rules for the tasks of {@code skep run}: what they get, where they run, and when they end.
- */
+/** The rules for one-off tasks ({@code skep run}): their spec, their node, and when they end. */
 @NullMarked
 package io.skep.orchestrator.oneoff;
 

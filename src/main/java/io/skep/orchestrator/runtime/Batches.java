@@ -11,17 +11,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Sends many commands a few at a time, so that those of others get their turn in between. */
+/** Sends many commands in batches, so that other senders get a turn between the batches. */
 public final class Batches {
-  /** How many commands of one sender are under way at most. */
+  /** The maximum number of commands that one sender has in flight. */
   public static final int SIZE = 500;
 
-  /** The memory of the tasks that one batch creates, unless a single one is larger. */
+  /** The memory limit for the tasks that one batch creates; a single task may exceed it. */
   private static final long MEMORY = 4 << 20;
 
   private Batches() {}
 
-  /** How many of these commands make a batch: fewer if they create tasks with large specs. */
+  /** Returns the batch size for these commands: smaller if they create tasks with large specs. */
   static int sizeFor(List<PlannedCommand> orders) {
     if (orders.size() > 1
         && orders.getFirst() instanceof PlannedCommand.ToTask to
@@ -31,18 +31,17 @@ public final class Batches {
     return SIZE;
   }
 
-  /** Sends commands in batches of the usual size. */
   static <T, R> CompletionStage<List<R>> send(
       List<T> items, Function<T, CompletionStage<R>> command) {
     return send(items, SIZE, () -> true, command);
   }
 
   /**
-   * Sends the first batch at once, and each further one on the thread that completes the one
-   * before.
+   * Sends the first batch immediately, and each later batch on the thread that completes the
+   * previous one.
    *
-   * @param goesOn is asked before each further batch; once it is false, no more are sent
-   * @return the results of the items that were sent, in their order
+   * @param goesOn checked before each later batch; once it is false, no more are sent
+   * @return the results of the items that were sent, in order
    */
   static <T, R> CompletionStage<List<R>> send(
       List<T> items, int size, BooleanSupplier goesOn, Function<T, CompletionStage<R>> command) {

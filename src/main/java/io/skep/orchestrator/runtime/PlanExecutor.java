@@ -37,36 +37,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the plans of one planner. There is only one plan per key at a time: the next one is made
- * when the view holds the outcome of the last. The only state are the plans in progress.
+ * An actor that runs one {@link Planner} and sends the commands of its plans. Each key has at most
+ * one plan in progress, and is planned again once the view shows that plan's outcome. The plans in
+ * progress are the actor's only state.
  *
- * @param <K> identifies what the planner plans for
+ * @param <K> identifies the object that a plan is for
  */
 public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   /** How long to wait before planning again, after a plan that had no effect. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** With this many commands under way, only plans of up to {@link #SMALL} commands begin. */
+  /** With this many commands in flight, only plans of up to {@link #SMALL} commands start. */
   private static final int WINDOW = 2 * Batches.SIZE;
 
   private static final int SMALL = 20;
 
   /**
-   * A plan looks at all tasks of its object, and each event of a task asks for a new one. With more
-   * tasks than this, planning pauses for {@link #REST} times as long as it took, so that changes
-   * gather.
+   * With more tasks than this in the swarm, planning pauses for {@link #REST} times as long as it
+   * took, so that changes accumulate. Otherwise each task event would trigger a plan, and each plan
+   * scans all tasks of its object.
    */
   private static final int MANY_TASKS = 2_000;
 
   private static final int REST = 9;
   private static final Duration LONGEST_REST = Duration.ofSeconds(2);
 
-  /**
-   * Also used by the callbacks of commands, on whose threads the actor's own log must not be used.
-   */
+  /** Replaces the actor's own log, which must not be used on the threads of command callbacks. */
   private static final Logger LOG = LoggerFactory.getLogger(PlanExecutor.class);
 
-  /** The messages that the actor receives. */
   public sealed interface Message<K> {}
 
   private record Touched<K>(Set<K> keys) implements Message<K> {}
@@ -91,10 +89,10 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private final ViewListener listener;
   private final Set<K> dirty = new LinkedHashSet<>();
 
-  /** The keys whose plans are being executed, each with the size of its batches. */
+  /** The keys whose plans are being executed, each with its batch size. */
   private final Map<K, Integer> inFlight = new HashMap<>();
 
-  /** The keys with large plans that wait for room, in order. They are planned again then. */
+  /** The keys whose large plans wait for fewer commands in flight; they are then planned again. */
   private final SequencedSet<K> postponed = new LinkedHashSet<>();
 
   private int underWay;
@@ -122,11 +120,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     flushSoon();
   }
 
-  /**
-   * Creates the executor.
-   *
-   * @param committed the index of the last committed event
-   */
+  /** Creates the actor; the supplier returns the log index of the last committed event. */
   public static <K> Behavior<Message<K>> create(
       Planner<K> planner,
       LiveView live,
@@ -173,9 +167,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     return this;
   }
 
-  /**
-   * Schedules a flush behind the messages in the mailbox, so that many changes lead to one plan.
-   */
+  /** Queues a flush behind the pending messages, so that many changes lead to one plan. */
   private void flushSoon() {
     if (!flushing && !dirty.isEmpty()) {
       flushing = true;
@@ -234,7 +226,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     inFlight.put(key, batch);
     underWay += batch;
     List<PlannedCommand> creating = plan.orders().stream().filter(PlannedCommand::creates).toList();
-    // A mistyped number of replicas must not be created in full after it was corrected.
+    // Stop creating tasks once the spec changes, as when a mistyped replica count is corrected.
     BooleanSupplier isWanted = () -> planner.revision(live.current(), key) == revision;
     getContext()
         .pipeToSelf(
@@ -258,7 +250,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     return changes != null && changes.contains(true);
   }
 
-  /** Plans again at once, or after a while if the last plan had no effect. */
+  /** Plans again immediately, or after a delay if the last plan had no effect. */
   private void conclude(Executed<K> executed) {
     underWay -= Objects.requireNonNullElse(inFlight.remove(executed.key()), 0);
     while (underWay < WINDOW && !postponed.isEmpty()) {
@@ -285,7 +277,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     getContext().pipeToSelf(live.reached(committed.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
-  /** Sends the commands; completes with whether each that was sent had an effect. */
+  /** Sends the commands; completes with whether each sent command had an effect. */
   private CompletionStage<List<Boolean>> carryOut(
       List<PlannedCommand> orders, long clockOffset, BooleanSupplier goesOn) {
     return Batches.send(
@@ -295,7 +287,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
         order -> give(order, clockOffset).thenApply(result -> note(order, result)));
   }
 
-  /** A command may have times in it, so it goes by the clock of its plan. */
+  /** Uses the clock offset of the plan, because the command may contain times from that clock. */
   private CompletionStage<CommandResult> give(PlannedCommand plannedCommand, long clockOffset) {
     Meta meta =
         new Meta(

@@ -14,15 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Sends the commands of plans to their entities. */
+/** Routes each {@link PlannedCommand} to the entity that it addresses. */
 public final class PlannedCommands {
   private PlannedCommands() {}
 
-  /**
-   * Sends a command.
-   *
-   * @param meta that of its planner
-   */
   public static CompletionStage<CommandResult> send(
       Commands commands, PlannedCommand planned, Meta meta) {
     return switch (planned) {
@@ -51,7 +46,7 @@ public final class PlannedCommands {
     };
   }
 
-  /** A refusal leaves no trace in the view, so the deployment is told. */
+  /** Reports a refusal to the deployment, which could not otherwise see it in the swarm state. */
   private static CompletionStage<CommandResult> noted(
       Commands commands, PlannedCommand.OfDeployment of, CommandResult result, Meta meta) {
     Optional<DeploymentCommand> note =

@@ -59,7 +59,6 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
 
-  /** The messages that the actor receives. */
   public sealed interface Message {}
 
   private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
@@ -83,7 +82,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private final UnreportedReasons reasons;
   private SwarmView seen;
 
-  /** The index that the view must reach before the next round. */
+  /** The log index that the view must reach before the next round. */
   private long settled;
 
   private boolean flushing;
@@ -188,7 +187,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     List<Integer> turns =
         IntStream.range(0, placed.size()).boxed().collect(Collectors.toCollection(ArrayList::new));
     if (turns.size() > Batches.SIZE) {
-      // A node then gets its tasks in one message, and not one in each batch.
+      // Sort by node, so that a node gets its tasks in one message instead of one per batch.
       turns.sort(Comparator.comparing(turn -> placed.get(turn).node()));
     }
     CompletionStage<List<TaskId>> unplaced =

@@ -9,7 +9,10 @@ import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.volume.VolumeScene.User;
 import io.skep.state.Versioned;
 
-/** Takes a volume from the nodes that no longer need it. */
+/**
+ * Plans the removal of a cluster volume from nodes that no longer need it: an orderly unmount, or a
+ * forced release if the node is down or removed.
+ */
 record AttachmentPlan(VolumeScene scene, VolumeDraft draft) {
   void tend(Attachment attachment) {
     NodeId node = attachment.node();
@@ -35,8 +38,9 @@ record AttachmentPlan(VolumeScene scene, VolumeDraft draft) {
   }
 
   /**
-   * A task that waits for its turn keeps the volume on its node, unless another one is due, or the
-   * mount fails: somebody may have detached it, and then only a new attachment helps.
+   * Whether a task on the node needs the volume. A task that may not start yet does not count if a
+   * task that may start competes for the volume, or if the mount fails (somebody may have detached
+   * the volume, and then only a new attachment helps).
    */
   private boolean isNeeded(NodeId node) {
     boolean contested =
@@ -46,7 +50,7 @@ record AttachmentPlan(VolumeScene scene, VolumeDraft draft) {
         .anyMatch(user -> user.node().equals(node) && (user.isDue() || !contested));
   }
 
-  /** A restart or an update would otherwise detach the volume and attach it again. */
+  /** Whether to wait briefly for a replacement task, to avoid detaching and attaching again. */
   private boolean awaitsSuccessor(Attachment attachment) {
     return scene.users().isEmpty()
         && scene.volume().usable()

@@ -18,7 +18,10 @@ import io.skep.scheduler.VolumeMoves;
 import java.util.List;
 import java.util.Optional;
 
-/** Grants a volume to the tasks that may start, and ends waits that could not end. */
+/**
+ * Plans the grants of a cluster volume: a grant permits one task to use the volume. If tasks that
+ * nothing else would stop block a grant, stops either them or the waiting task.
+ */
 record GrantPlan(VolumeScene scene, VolumeDraft draft) {
   void grant() {
     List<User> due =
@@ -56,8 +59,8 @@ record GrantPlan(VolumeScene scene, VolumeDraft draft) {
   }
 
   /**
-   * Restarts the tasks of a volume that was removed by force and created again, so that they get
-   * the new one. A task of another service that could not share it is left alone.
+   * Stops the tasks that still use a force-removed volume of the same name, so that their
+   * replacements get the new volume. Spares tasks of other services that could not share it.
    */
   private void makeWay(VolumeScene twin, User user, boolean writes) {
     for (User holder : twin.users()) {
@@ -84,8 +87,8 @@ record GrantPlan(VolumeScene scene, VolumeDraft draft) {
   }
 
   /**
-   * Ends a wait for tasks that nothing else would stop. Those that have to leave their node, or can
-   * follow this task, make way. Otherwise this task is placed again.
+   * Breaks a wait for tasks that hold the volume. Stops the holders if all must leave their node
+   * anyway or can follow the waiting task. Otherwise stops the waiting task, to be rescheduled.
    */
   private void resolve(User user, Attachment held) {
     AccessMode mode = scene.volume().mode();

@@ -5,9 +5,12 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.volume.VolumeScene.User;
 import java.time.Duration;
 
-/** Sets the status of the tasks that wait for a volume, or cannot have it. */
+/** Plans the status changes of tasks that wait for a cluster volume or cannot have it. */
 record UserPlan(VolumeScene scene, VolumeDraft draft) {
-  /** As in Swarm. Then the task's restart policy decides, and another node comes first. */
+  /**
+   * How long a volume may fail on a task's node before the task is rejected, as in Swarm. The
+   * restart policy then applies, and the scheduler prefers another node.
+   */
   private static final Duration GIVE_UP = Duration.ofMinutes(5);
 
   /** Ends a task that has lost the volume, or will never get it. */

@@ -10,13 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a step of a volume.
+ * One call to the driver of a cluster volume, such as create, attach or mount.
  *
- * @param node null for the creation and the deletion
- * @param asked the node whose driver is called; null for that on the leader
- * @param epoch that of the attachment; 0 without a node
- * @param tasks for a mount, those that may start. For an unmount, those that return the volume
- *     while others on the node go on; empty if it leaves the node.
+ * @param node the node of the attachment; null for create and delete
+ * @param asked the node whose driver is called; null for the driver on the leader
+ * @param epoch the number that identifies the attachment; 0 if there is no node
+ * @param tasks for a mount, the tasks that may start. For an unmount, the tasks that release the
+ *     volume while others on the node keep it; empty if the volume leaves the node.
  */
 public record VolumeCall(
     VolumeId volume,
@@ -26,17 +26,15 @@ public record VolumeCall(
     long epoch,
     List<TaskId> tasks) {
 
-  /** Copies the list. */
   public VolumeCall {
     tasks = List.copyOf(tasks);
   }
 
-  /** Returns the command that records what has come of it. */
+  /** Returns the command that records the outcome of the call. */
   public VolumeCommand record(VolumeEvent outcome) {
     return new VolumeCommand.RecordStep(epoch, outcome);
   }
 
-  /** Returns the event of a failure. */
   public VolumeEvent failed(String error) {
     return new VolumeEvent.VolumeFailed(step, node, error);
   }

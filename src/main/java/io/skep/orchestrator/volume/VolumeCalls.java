@@ -13,11 +13,11 @@ import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
 
-/** The calls of drivers that the state of a volume asks for. */
+/** Derives from a cluster volume's state which calls to its driver are due. */
 public final class VolumeCalls {
   private VolumeCalls() {}
 
-  /** Returns them: at most one for each node, and one for the volume itself. */
+  /** Returns the due calls: at most one per node, and one for the volume itself. */
   public static List<VolumeCall> due(SwarmView view, VolumeId id) {
     VolumeScene scene = VolumeScene.of(view, id).orElse(null);
     if (scene == null || scene.volume().suspended()) {
@@ -47,8 +47,9 @@ public final class VolumeCalls {
   }
 
   /**
-   * A node mounts again for each task that is about to start, as it may have lost the mount, and
-   * its permission to start lasts only seconds.
+   * Returns the mount or unmount that is due on an attached volume. The node mounts again for each
+   * task that is about to start, because the mount may be lost, and because the permission to start
+   * that comes with a mount lasts only seconds.
    */
   private static Optional<VolumeCall> inUse(VolumeScene scene, Attachment attachment) {
     List<User> unstarted =
@@ -59,7 +60,8 @@ public final class VolumeCalls {
     if (first || unstarted.stream().anyMatch(user -> user.waits() && hasAll(scene, user))) {
       return call(scene, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
     }
-    // Until another task needs the volume, the grant tells whose successor to wait for.
+    // An ended task keeps its grant (its right to use the volume) until another task needs the
+    // volume, because the grant shows which task's replacement to wait for.
     List<TaskId> ended =
         attachment.grants().stream()
             .filter(grant -> scene.hasEnded(grant) && !scene.users().isEmpty())

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the commands of one plan for a volume. Not thread-safe. */
+/** Collects the commands and the wake-up time of one plan for a volume. Not thread-safe. */
 final class VolumeDraft {
-  /** Time enough to place a successor, and for a move that goes well. */
+  /** Long enough to schedule a replacement task, or to move a volume when nothing fails. */
   static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final Instant now;
@@ -43,7 +43,7 @@ final class VolumeDraft {
     return ended.contains(task);
   }
 
-  /** Such an end does not count against the restart policy. */
+  /** Stops a task in a way that does not count against its restart policy. */
   void interrupt(User user, String error, long cause) {
     if (ended.add(user.id())) {
       settle(user, TaskState.SHUTDOWN, TaskStatus.INTERRUPTED, error, cause);
@@ -68,7 +68,7 @@ final class VolumeDraft {
     orders.add(new PlannedCommand.ToVolume(scene.id(), command, cause));
   }
 
-  /** If the time has not come, requests to plan again then. */
+  /** Whether the time has been reached. If not, schedules another plan for that time. */
   boolean hasCome(Instant time) {
     if (now.isBefore(time) && (wakeAt == null || time.isBefore(wakeAt))) {
       wakeAt = time;

@@ -16,29 +16,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one leader makes the calls that are due. A volume has one call under way on the
- * leader and one on each node, and never waits for another volume. Not thread-safe.
+ * Decides when the leader makes the due calls to cluster volume drivers, with backoff. A volume has
+ * at most one call in flight on the leader and one on each node, and never waits for another
+ * volume. Not thread-safe.
  *
- * <p>A call on the leader may begin only after a confirmation that it still leads, and is given up
- * after {@link #LEASE}, counted from before that. So whatever an earlier leader has begun is over
- * one lease into this term. Until then nothing is detached or deleted that it has known, as its
- * late attachment could follow.
+ * <p>A call on the leader starts only after leadership is confirmed, and is aborted {@link #LEASE}
+ * after that check began. So all calls of earlier leaders are over one lease into this term. Until
+ * then, nothing that they knew is detached or deleted, because their attach could land afterwards.
  */
 public final class VolumeLoop {
-  /** The time limit of a call on the leader, which is also Swarm's. */
+  /** The timeout of a call on the leader; the same as in Swarm. */
   public static final Duration LEASE = Duration.ofSeconds(15);
 
   private static final Duration FIRST_RETRY = Duration.ofMillis(250);
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
 
-  /** Before a step that has succeeded, or whose node was not reached, is repeated. */
+  /** The delay before a call that succeeded, or did not reach its node, is repeated. */
   private static final Duration REPEAT = Duration.ofSeconds(2);
 
-  /** What has come of a call. */
   public enum Result {
     DONE,
     FAILED,
-    /** It did not get to a driver, or its outcome could not be stored. */
+    /** The call did not reach a driver, or its outcome could not be stored. */
     UNKNOWN
   }
 
@@ -55,12 +54,12 @@ public final class VolumeLoop {
   private final Map<VolumeCall, Pause> pauses = new HashMap<>();
   private Optional<Duration> next = Optional.empty();
 
-  /** Begins a term. All times are those since then, by a clock that never jumps. */
+  /** Starts a leader's term. All times are measured from this moment, on a monotonic clock. */
   public VolumeLoop(SwarmView view) {
     view.shared().volumes().all().forEach((id, entry) -> inherited.put(id, entry.value().epochs()));
   }
 
-  /** Returns the calls to make now; each must be followed by {@link #ended}. */
+  /** Returns the calls to make now. The caller reports the end of each to {@link #ended}. */
   public List<VolumeCall> begin(SwarmView view, Duration now) {
     List<VolumeCall> due =
         view.shared().volumes().all().keySet().stream()
@@ -90,7 +89,7 @@ public final class VolumeLoop {
         : Duration.ZERO;
   }
 
-  /** Takes the end of a call, once the view has its outcome. */
+  /** Records the end of a call. Call this once the view shows the call's outcome. */
   public void ended(VolumeCall call, Result result, Duration now) {
     underWay.remove(Lane.of(call));
     Pause last = pauses.get(call);
@@ -103,7 +102,7 @@ public final class VolumeLoop {
     pauses.put(call, new Pause(now.plus(wait), failures));
   }
 
-  /** Returns when {@link #begin} has a call even without an event or an end. */
+  /** Returns when the next delayed call becomes due, so that {@link #begin} must run again. */
   public Optional<Duration> next() {
     return next;
   }

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Grants a volume to the tasks that may start, and takes it from nodes that no longer need it. It
- * calls no driver; {@link VolumeCalls} has what follows from its commands.
+ * Grants a cluster volume to the tasks that may start, and takes it from nodes that no longer need
+ * it. It only issues commands; {@link VolumeCalls} derives the driver calls from their results.
  */
 public final class VolumePlanner implements Planner<VolumeId> {
 

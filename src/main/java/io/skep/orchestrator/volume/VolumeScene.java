@@ -24,13 +24,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume with its tasks and nodes, as a view has them.
+ * A cluster volume with its tasks and nodes, as of one view of the swarm. An attachment is the
+ * volume's presence on one node, and a grant is one task's right to use it there.
  *
- * @param users the tasks that were assigned with it and should run, the oldest first
+ * @param users the tasks that were assigned this volume and should run, the oldest first
  */
 record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<User> users) {
 
-  /** A task that was assigned with a volume. */
+  /** A task that uses the volume. */
   record User(TaskId id, Versioned<Task> entry) {
     Task task() {
       return entry.value();
@@ -40,7 +41,7 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
       return Objects.requireNonNull(task().nodeId(), "it was assigned");
     }
 
-    /** Whether it may start. Until then it leaves the volume to the task before it. */
+    /** Whether the task may start. Until then, the task that it replaces keeps the volume. */
     boolean isDue() {
       return task().desired().isAfter(TaskState.READY) || OneOff.is(task().serviceId());
     }
@@ -49,9 +50,9 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
       return task().state() == TaskState.RUNNING || task().status().namesContainer();
     }
 
-    /** Whether its node has done all else, and waits for its volumes. */
+    /** Whether the node has prepared everything else for the task and waits for its volumes. */
     boolean waits() {
-      // The client of a one-off task attaches to its container before it lets that start.
+      // A one-off task's container is created earlier, so that its client can attach first.
       TaskState creation = OneOff.is(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
       return task().state() == creation && !hasContainer();
     }
@@ -83,11 +84,12 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
     return node(node).map(Node::isDown).orElse(true);
   }
 
-  /** Returns a node as an attachment would have it; empty if it is removed or lacks the driver. */
+  /** Describes a node for an attachment; empty if the node is removed or has no such driver. */
   Optional<Attachment.Host> host(NodeId id) {
     return node(id).flatMap(node -> Volumes.host(id, node, volume()));
   }
 
+  /** Returns the live node that can unmount: the attached one, or its host after a rejoin. */
   Optional<NodeId> speaker(Attachment attachment) {
     return Volumes.speaker(view, volume(), attachment);
   }
@@ -99,12 +101,12 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
         .isPresent();
   }
 
-  /** Whether the managers take the task for ended. Its container may still run. */
+  /** Whether the managers consider the grant's task ended. Its container may still run. */
   boolean hasEnded(Grant grant) {
     return !view.shared().volumes().usersOf(id).contains(grant.task());
   }
 
-  /** Returns when an attachment is taken from its lost node; empty if that needs a command. */
+  /** Returns when to detach the volume from a lost node; empty if only an operator may do so. */
   Optional<Instant> releaseAt(Attachment attachment) {
     Instant since =
         node(attachment.node())
@@ -119,9 +121,9 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
   }
 
   /**
-   * Returns a volume that was removed by force, has the same data and is still attached.
+   * Returns a force-removed volume that has the same data and is still attached.
    *
-   * @param node one on which a dead mount counts too; null for none
+   * @param node a node on which a leftover mount also counts as attached; null for none
    */
   Optional<VolumeScene> twin(@Nullable NodeId node) {
     return view.shared().volumes().twins(id).stream()

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says in words what a volume, or a task that needs it, is waiting for. */
+/** Builds the messages that say what a cluster volume, or a task that needs it, waits for. */
 public final class VolumeWaits {
   private VolumeWaits() {}
 
-  /** Returns all that keeps a volume from the state in which it should be; empty if it is well. */
+  /** Returns everything that keeps a volume from its desired state; empty if it is healthy. */
   public static List<String> problems(SwarmView view, VolumeId id) {
     VolumeScene scene = VolumeScene.of(view, id).orElse(null);
     if (scene == null) {
@@ -38,7 +38,7 @@ public final class VolumeWaits {
     return all;
   }
 
-  /** Returns what a task of a service would wait for, if it had to leave this node. */
+  /** Returns what the replacement of a slot's task would wait for if the task left this node. */
   public static Optional<String> ofSuccessor(
       SwarmView view, NodeId node, ServiceId service, long slot) {
     return view.tasksOn(node).stream()
@@ -65,7 +65,7 @@ public final class VolumeWaits {
         : Optional.empty();
   }
 
-  /** Returns why a task cannot start, if this is the first of its volumes that it waits for. */
+  /** Returns why a task cannot start; empty if it waits for an earlier one of its volumes. */
   static Optional<String> of(VolumeScene scene, User user) {
     for (TaskVolume each : user.task().volumes()) {
       if (each.id().equals(scene.id())) {
@@ -104,7 +104,7 @@ public final class VolumeWaits {
                             trouble(scene, held).or(() -> step(held)).orElseGet(() -> used(held))));
   }
 
-  /** Whether a task waits for something that might work on another node. */
+  /** Whether the volume fails for a reason specific to the task's node. */
   static boolean failsOnItsNode(VolumeScene scene, User user) {
     return scene.hasGrant(user)
         ? scene.volume().faultOn(user.node()).isPresent()

@@ -1,4 +1,4 @@
-/** Moves cluster volumes to the nodes of their tasks: the commands and the calls that are due. */
+/** Plans the commands and driver calls that bring cluster volumes to the nodes of their tasks. */
 @NullMarked
 package io.skep.orchestrator.volume;
 
