@@ -12,29 +12,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Combines the acknowledgements of subscribers, so that the log gets far fewer events for them than
- * the subscribers get. Thread-safe.
+ * Batches the acknowledgements of event subscribers, so that the log gets far fewer events for them
+ * than the subscribers receive. Thread-safe.
  *
- * <p>They are answered at once. The highest one is written when there are many, or after a long
- * time. If the leader fails before, the subscriber gets the events since the last write again.
+ * <p>An acknowledgement is answered immediately. The highest acknowledged index is written when a
+ * limit is reached. If the leader fails first, the subscriber gets the events since the last write
+ * again.
  */
 final class Acknowledgements {
   /**
-   * When to write.
+   * When a batch is written.
    *
-   * @param pause the shortest time between two writes for the same subscription
-   * @param count how many acknowledgements are written together, if they come fast enough
-   * @param distance the number of events in the log after which fewer are written
-   * @param age how long an acknowledgement is not written at most
+   * @param pause the minimum time between two writes for the same subscription
+   * @param count the number of acknowledgements that triggers a write
+   * @param distance the span of acknowledged log indexes that triggers a write
+   * @param age the maximum time that an acknowledgement stays unwritten
    */
   record Limits(Duration pause, int count, long distance, Duration age) {
     static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), 32, 1_000, Duration.ofHours(1));
   }
 
-  /** How to write an acknowledgement. */
+  /** Stores an acknowledgement in the log. */
   interface Write extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
-  /** What was received since the last write: the first and the highest index, and how many. */
+  /** The acknowledgements since the last write: first and highest index, and their number. */
   private record Received(long first, long highest, int count, long sinceNanos, Write write) {
     Received and(long index, Write latest) {
       return new Received(first, Math.max(highest, index), count + 1, sinceNanos, latest);
@@ -108,7 +109,7 @@ final class Acknowledgements {
         || System.nanoTime() - each.sinceNanos() >= limits.age().toNanos();
   }
 
-  /** Forgets what was received up to this index only afterwards, when the view has it. */
+  /** Writes the index, and drops it from the batch only afterwards, when the view has it. */
   private CompletableFuture<CommandResult> written(SubscriptionId id, long index, Write write) {
     return write
         .apply(new Acknowledge(index, true))

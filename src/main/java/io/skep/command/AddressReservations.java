@@ -47,16 +47,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which addresses services and tasks get, and adds them to their commands. Thread-safe.
+ * Allocates the addresses of services and tasks, and adds them to their commands. Thread-safe.
  *
- * <p>The view shows an address as used only when the event is applied. Until then it is reserved
- * here, so that two commands at the same time get different ones.
+ * <p>The view shows an address as used only once the event is applied. Until then it is reserved
+ * here, so that concurrent commands get different addresses.
  */
 public final class AddressReservations {
   /**
-   * For whom an address is reserved.
+   * The reservation of one address.
    *
-   * @param commands how many commands under way will use it
+   * @param commands how many commands in progress use it
    */
   private record Held(String owner, int commands) {}
 
@@ -134,7 +134,8 @@ public final class AddressReservations {
         if (next.isEmpty() && !view.shared().ingress().equals(Optional.of(network))) {
           return refused(noneLeft(view, network));
         }
-        // The routing mesh does without the addresses that the API shows for the ingress network.
+        // The ingress network may be full, because the routing mesh does not use its task
+        // addresses.
         got.add(next.orElseGet(() -> new AllocatedAddress(network, null)));
       }
       reserve(got, owner);
@@ -160,8 +161,8 @@ public final class AddressReservations {
   }
 
   /**
-   * Adds the swarm's default encryption and the subnets to a new overlay network. Its admission
-   * rule has reserved those.
+   * Adds the swarm's default encryption and the subnets to a new overlay network. The admission
+   * rule's lock keeps concurrent commands from getting the same subnets.
    */
   static NetworkCommand network(SwarmView view, NetworkCommand command) {
     return command instanceof CreateNetwork create
@@ -183,7 +184,10 @@ public final class AddressReservations {
         : 0;
   }
 
-  /** None while the swarm can go back to Skep 0.1.0, which derives subnets without them. */
+  /**
+   * Returns the hosts' routes, which new subnets must avoid. Empty while the swarm can be
+   * downgraded to Skep 0.1.0, which derives subnets without considering routes.
+   */
   private static List<HostRoute> routes(SwarmView view) {
     return FormatRules.keepsFirstFormat(view)
         ? List.of()
@@ -194,7 +198,7 @@ public final class AddressReservations {
             .toList();
   }
 
-  /** Adds the address of a plain container. */
+  /** Adds the address to the command that connects a standalone container. */
   CompletableFuture<CommandResult> container(
       Supplier<SwarmView> views,
       NetworkId id,
@@ -208,7 +212,7 @@ public final class AddressReservations {
       SwarmView view = views.get();
       Versioned<Network> entry = view.shared().networks().get(id);
       if (entry == null || !entry.value().spec().attachable()) {
-        return entity.apply(command); // It refuses.
+        return entity.apply(command); // The entity refuses the command.
       }
       Network network = entry.value();
       ContainerEndpoint known = network.containers().get(endpoint.container());
@@ -235,8 +239,9 @@ public final class AddressReservations {
   }
 
   /**
-   * Returns an address that another plain container of the same node has: tools that replace a
-   * container create the new one before they remove the old one. The engine lets only one run.
+   * Returns the address if another standalone container on the same node has it. Sharing is allowed
+   * because tools that replace a container create the new one before they remove the old one, and
+   * the engine lets only one of them run.
    */
   private static Optional<AllocatedAddress> ofNeighbour(
       NetworkId id, Network network, NodeId node, String wanted) {
@@ -246,7 +251,7 @@ public final class AddressReservations {
         .findFirst();
   }
 
-  /** Whether an address is reserved for anybody else. A repeated command gets the same again. */
+  /** Matches addresses reserved for another owner, so a repeated command gets the same again. */
   private Predicate<AllocatedAddress> takenFrom(String owner) {
     return each -> reserved.containsKey(each) && !reserved.get(each).owner().equals(owner);
   }
@@ -263,8 +268,8 @@ public final class AddressReservations {
   }
 
   /**
-   * Ends the reservation when the view holds the outcome. If the outcome is unknown, the address
-   * stays reserved until the end of the term, as the event may still be stored.
+   * Releases the reservation once the view holds the outcome. If the outcome is unknown, the
+   * address stays reserved until the end of the Raft term, because the event may still be stored.
    */
   private CompletableFuture<CommandResult> held(
       List<AllocatedAddress> addresses, CompletableFuture<CommandResult> outcome) {

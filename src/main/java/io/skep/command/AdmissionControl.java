@@ -21,6 +21,8 @@ import java.util.function.Supplier;
 public final class AdmissionControl {
   private final CommandContext commandContext;
   private final CommandLocks commandLocks;
+
+  /** Set once a write has had an unknown outcome, so that the current view may be behind. */
   private volatile boolean doubtful;
 
   /**
@@ -63,11 +65,11 @@ public final class AdmissionControl {
   }
 
   /**
-   * Checks the rule against a view that holds all earlier commands; usually that is the current
-   * one. After a write with an unknown outcome the current view is not enough: the journal may
-   * still commit that write, but it does so before it accepts new ones. So commands are answered as
-   * unavailable until the journal accepts writes again, and are then checked against a view that
-   * holds everything committed.
+   * Checks the rule against a view that holds all earlier commands, usually the current one. After
+   * a write with an unknown outcome the current view is not enough: the journal may still commit
+   * that write, though only before it accepts new ones. So commands fail as unavailable until the
+   * journal accepts writes again, and are then checked against a view that holds everything
+   * committed.
    */
   private CompletionStage<Optional<CommandResult>> judged(AdmissionRule rule) {
     if (!doubtful) {

@@ -1,4 +1,4 @@
-/** Delivers commands to their entities, and delays the answers until the view holds the outcome. */
+/** Delivers commands to their entities, and replies once the view reflects the outcome. */
 @NullMarked
 package io.skep.command;
 

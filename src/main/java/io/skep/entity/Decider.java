@@ -5,7 +5,7 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of one kind of entity. Both methods are pure: no I/O, clock, randomness or log.
+ * The rules of one kind of entity. Both methods are pure: no I/O, clock, randomness or logging.
  *
  * @param <C> commands
  * @param <E> events
@@ -18,8 +18,8 @@ public interface Decider<C, E, S> {
   /**
    * Applies one event to the state; never refuses.
    *
-   * @throws IllegalStateException if the first event is not the creation of the entity: the journal
-   *     must be broken then, as {@link #decide} never writes such a history
+   * @throws IllegalStateException if the first event is not the creation of the entity, which means
+   *     a corrupt journal, because {@link #decide} never writes such a history
    */
   S apply(@Nullable S state, E event, Meta meta);
 }

@@ -16,9 +16,9 @@ public sealed interface EntityMessage<C> {
   /** Stops the actor; its state stays in the journal. */
   record Passivate<C>() implements EntityMessage<C> {}
 
-  /** The entity's message to itself that its {@link KnownState} has been read. */
+  /** Sent by the actor to itself when its {@link KnownState} has been read. */
   record Resume<C>() implements EntityMessage<C> {}
 
-  /** The answer to the order of this number. */
+  /** The reply to the {@link Order} with this number. */
   record Decided(long number, CommandResult outcome) {}
 }

@@ -25,11 +25,11 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of one entity: passes commands to its {@link Decider}, stores the events, and answers.
+ * The actor of one entity: passes commands to its {@link Decider}, stores the events, and replies.
  *
- * <p>It has no snapshots: an entity either replays its events or, if they may be many, starts from
- * a {@link KnownState}. A failed write stops the actor; the router then answers the pending
- * commands.
+ * <p>There are no snapshots: an entity either replays its events or, if it may have many, starts
+ * from a {@link KnownState}. A failed write stops the actor; the router that sent the pending
+ * commands then replies to them.
  *
  * @param <C> commands
  * @param <E> events
@@ -41,7 +41,7 @@ public final class EventSourcedEntity<C, E, S>
 
   private final @Nullable Start<C, S> start;
 
-  /** What the entity starts from; null until the journal has told its last sequence number. */
+  /** Null until recovery has completed, and always for an entity that replays its events. */
   private @Nullable CompletableFuture<Optional<S>> known;
 
   private boolean resumed;
@@ -56,13 +56,13 @@ public final class EventSourcedEntity<C, E, S>
     this.resumed = start == null;
   }
 
-  /** Returns the behavior of the entity with this persistence id. */
+  /** Returns the behavior of an entity that recovers by replaying its events. */
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider) {
     return new EventSourcedEntity<>(id, decider, null);
   }
 
-  /** Returns the behavior of an entity that reads none of its events. */
+  /** Returns the behavior of an entity that starts from {@code state} instead of replaying. */
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider, KnownState<S> state) {
     return Behaviors.setup(
@@ -82,8 +82,9 @@ public final class EventSourcedEntity<C, E, S>
   }
 
   /**
-   * Must follow the recovery, in which the journal waits for the writes of an earlier actor. The
-   * state then has every event up to the sequence number with which this actor goes on.
+   * Starts reading the initial state. Must run after recovery, during which the journal waits for
+   * the writes of a previous actor, so that the state includes every event up to the sequence
+   * number from which this actor continues.
    */
   private void readKnownState() {
     if (start != null) {
@@ -96,7 +97,10 @@ public final class EventSourcedEntity<C, E, S>
     }
   }
 
-  /** Pekko's state is null until the first event of this actor. Throws if the read has failed. */
+  /**
+   * Returns Pekko's state or, before this actor's first event, the initial state. Throws if reading
+   * the initial state has failed.
+   */
   private @Nullable S orKnown(@Nullable S state) {
     return state != null || known == null ? state : known.join().orElse(null);
   }
@@ -108,8 +112,8 @@ public final class EventSourcedEntity<C, E, S>
   }
 
   /**
-   * Disables snapshots: asking a snapshot store that is always empty takes a third of the time to
-   * start an entity.
+   * Disables snapshots, because querying the always empty snapshot store would take a third of an
+   * entity's start time.
    */
   @Override
   public String snapshotPluginId() {

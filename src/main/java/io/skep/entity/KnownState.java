@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The state of an entity from elsewhere than its events, which it then need not replay.
+ * Supplies an entity's state from outside the journal, so that its events need not be replayed.
  *
  * @param <S> state
  */

@@ -1,4 +1,4 @@
-/** The generic event-sourced entity, which decides on commands, stores the events and answers. */
+/** The generic event-sourced entity, which decides on commands, stores events and replies. */
 @NullMarked
 package io.skep.entity;
 

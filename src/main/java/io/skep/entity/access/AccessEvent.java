@@ -8,51 +8,52 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Events of the policy. Each is also the command that asks for it. */
+/**
+ * Events of the access {@link Policy}. Each also serves as the command that requests it. A subject
+ * is a client's name in the policy.
+ */
 public sealed interface AccessEvent {
   /**
-   * The policy is enforced from now on.
+   * Access control was turned on.
    *
-   * @param certificate PEM of the CA for the API's servers and clients, which is not that of the
-   *     nodes
+   * @param certificate PEM of the CA for the API's servers and clients, which is not the nodes' CA
    */
   record AccessEnabled(String certificate, Sealed key) implements AccessEvent {}
 
   /**
-   * Another CA signs for the API's servers and clients from now on. All client certificates end,
-   * and so do approvals, whose ids depend on the key.
+   * The CA for the API's servers and clients was replaced. This invalidates all client
+   * certificates, and all approvals, whose ids depend on the key.
    */
   record ClientCaReplaced(String certificate, Sealed key) implements AccessEvent {}
 
-  /** A role has these rules from now on; with none it is removed. */
+  /** Replaces the rules of a role; an empty list removes the role. */
   record RoleDefined(String role, List<String> rules) implements AccessEvent {}
 
-  /** A subject has these roles from now on, which may be none. */
+  /** Replaces the roles of a subject; the list may be empty. */
   record RolesGranted(String subject, List<String> roles) implements AccessEvent {}
 
   /**
-   * A subject got a token or a certificate.
+   * A subject was issued a token or a certificate.
    *
    * @param type token or certificate
-   * @param fingerprint its SHA-256, in hexadecimal digits
+   * @param fingerprint SHA-256 of the credential, hex
    */
   record CredentialIssued(
       String id, String subject, String type, String fingerprint, Instant expiresAt)
       implements AccessEvent {}
 
-  /** A token or certificate is not accepted any more. */
   record CredentialRevoked(String id) implements AccessEvent {}
 
-  /** What these rules match needs the approval of a second person from now on. */
+  /** Replaces the rules that select which actions need a second person's approval. */
   record ProtectionChanged(List<String> rules) implements AccessEvent {}
 
   /**
-   * A request was held back. This replaces an approval with the same id that has ended.
+   * An API request was held for approval. Replaces an ended approval with the same id.
    *
-   * @param id the same for each repetition of the request
-   * @param request what it would do, in words
-   * @param actions what the second person must be allowed
-   * @param changes what it would change, entry by entry; null before format 3
+   * @param id the same for each retry of the request
+   * @param request a description of what the request would do
+   * @param actions the permissions that the approver must have
+   * @param changes what the request would change, entry by entry; null before storage format 3
    */
   record ApprovalRequested(
       String id,
@@ -62,41 +63,38 @@ public sealed interface AccessEvent {
       Instant time,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> changes)
       implements AccessEvent {
-    /** A request without a list of changes. */
     public ApprovalRequested(
         String id, String subject, String request, List<Action> actions, Instant time) {
       this(id, subject, request, actions, time, null);
     }
   }
 
-  /** What becomes of a request that was held back. */
+  /** An event that changes the state of the approval with this id. */
   interface OfApproval {
-    /** The id of the approval. */
     String id();
   }
 
-  /** A second person has agreed. */
   record RequestApproved(String id, String approver, Instant time)
       implements AccessEvent, OfApproval {}
 
-  /** A second person has refused; the reason may be empty. */
+  /** A second person rejected the request; the reason may be empty. */
   record RequestRejected(String id, String by, String reason, Instant time)
       implements AccessEvent, OfApproval {}
 
-  /** The request, or the consent to it, was taken back. */
+  /** The request, or its approval, was withdrawn. */
   record ApprovalWithdrawn(String id, String by, Instant time) implements AccessEvent, OfApproval {}
 
   /**
-   * The approved request was carried out, or is let into a container.
+   * The approved request was executed, or admitted into a container.
    *
-   * @param attempt tells this repetition of the request from others
+   * @param attempt identifies this retry of the request
    */
   record ApprovalUsed(String id, String attempt, Instant time) implements AccessEvent, OfApproval {}
 
-  /** The engine has refused that attempt to enter a container, so the approval holds again. */
+  /** The engine refused this attempt to enter a container, so the approval is valid again. */
   record ApprovalReturned(String id, String attempt) implements AccessEvent, OfApproval {}
 
-  /** Returns the feature that an event belongs to. */
+  /** Returns the feature that the swarm must support to write the event. */
   static Feature featureOf(AccessEvent event) {
     if (event instanceof OfApproval && !(event instanceof RequestApproved)) {
       return Feature.APPROVAL_ENDS;

@@ -11,13 +11,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that needs a second person.
+ * An API request that needs a second person's approval.
  *
- * @param approver null while nobody has agreed
- * @param expiresAt when it is forgotten, whatever its state
- * @param endedBy the subject that has withdrawn or rejected it, or the attempt that has used it;
- *     empty while it is open
- * @param reason why it was rejected; may be empty
+ * @param asked the event that opened the approval
+ * @param approver null until the request is approved
+ * @param expiresAt when the approval is discarded, whatever its state
+ * @param endedBy the subject that withdrew or rejected the request, or the id of the attempt that
+ *     used the approval; empty while it is open
+ * @param reason why the request was rejected; may be empty
  */
 public record Approval(
     ApprovalRequested asked,
@@ -29,10 +30,9 @@ public record Approval(
   /** How long a request waits for its approval. */
   static final Duration PENDING = Duration.ofDays(1);
 
-  /** How long an approved request may be sent. */
+  /** How long an approved request may be executed. */
   static final Duration APPROVED = Duration.ofHours(1);
 
-  /** How far it has got. */
   public enum State {
     PENDING,
     APPROVED,
@@ -50,7 +50,7 @@ public record Approval(
     return new Approval(asked, null, asked.time().plus(PENDING), State.PENDING, "", "");
   }
 
-  /** Whether the request may still be carried out, now or after its approval. */
+  /** Whether the request may still be executed, immediately or once it is approved. */
   public boolean isOpen() {
     return state == State.PENDING || state == State.APPROVED;
   }

@@ -14,7 +14,7 @@ import io.skep.model.Rejection.Code;
 import java.time.Instant;
 import java.util.function.Function;
 
-/** Decides on the steps of an approval. */
+/** Decides on the commands for an {@link Approval}, a request that needs a second person. */
 final class ApprovalRules {
   private static final int MOST_PENDING = 100;
   private static final int LONGEST_REASON = 500;

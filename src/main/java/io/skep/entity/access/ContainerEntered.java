@@ -6,18 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client was let into a container. What it typed there is not recorded. The fields after the
- * command are null before format 3.
+ * The audit record of a client's access to a container. Terminal input is not recorded. The fields
+ * after {@code command} are null before storage format 3.
  *
  * @param action exec, attach, copy from, copy to or kill
- * @param container its name
+ * @param container the container's name
  * @param service the id of its service; empty if it belongs to none
  * @param command with its arguments; for a copy the path, for a kill the signal
  * @param details such as the user of an exec and the names of its variables, never their values
- * @param task the id of its task; empty if it belongs to none
+ * @param task the id of the container's task; empty if it belongs to none
  * @param node the id of the container's node
  * @param at when the request began
- * @param status that of the response; 0 if none was seen, null if this was recorded beforehand
+ * @param status the HTTP status; 0 if no response was seen, null if recorded before the request
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ContainerEntered(
@@ -30,12 +30,11 @@ public record ContainerEntered(
     @Nullable String node,
     @Nullable Instant at,
     @Nullable Integer status) {
-  /** An entry with the fields that format 2 has. */
+  /** Creates a record with only the fields of storage format 2. */
   public ContainerEntered(String action, String container, String service, List<String> command) {
     this(action, container, service, command, null, null, null, null, null);
   }
 
-  /** Whether it belongs to the service with this name or id. */
   public boolean isOfService(String wanted) {
     return !service.isEmpty() && (service.equals(wanted) || container.startsWith(wanted + "."));
   }

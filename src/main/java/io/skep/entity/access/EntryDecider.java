@@ -6,7 +6,10 @@ import io.skep.model.Decision;
 import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
-/** Records each entry into a container once. The kills of a task share one entity. */
+/**
+ * Records each access to a container (exec, attach, copy, kill) once, even if a node resends it.
+ * All kills of one task are recorded by the same entity.
+ */
 public final class EntryDecider implements Decider<ContainerEntered, ContainerEntered, RecentKeys> {
   @Override
   public Decision<ContainerEntered> decide(@Nullable RecentKeys state, ContainerEntered command) {

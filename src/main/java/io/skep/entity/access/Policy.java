@@ -18,13 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what; see {@code docs/access.md}.
+ * The role-based access policy of the API; see {@code docs/access.md}. A subject is a client's
+ * name.
  *
- * @param ca null until the policy is enforced
+ * @param ca the CA for API certificates; null while access control is off
  * @param roles the rules of each role that is not built in
  * @param grants the roles of each subject
  * @param credentials by fingerprint
- * @param protection the rules for what needs approval
+ * @param protection the rules that select which actions need a second person's approval
  * @param approvals by id
  */
 public record Policy(
@@ -37,7 +38,7 @@ public record Policy(
   /** The id of the only entity. */
   public static final String ID = "policy";
 
-  /** That of a new swarm. */
+  /** The policy of a new swarm, with access control off. */
   public static final Policy NONE =
       new Policy(null, Map.of(), Map.of(), Map.of(), List.of(), Map.of());
 
@@ -45,7 +46,6 @@ public record Policy(
       "read,logs:service,node,network,secret,config,swarm,history,container,image,volume,"
           + "cluster-volume";
 
-  /** The rules of the roles that every swarm has. */
   public static final Map<String, List<Rule>> BUILT_IN =
       Map.of(
           "viewer",
@@ -67,7 +67,7 @@ public record Policy(
     return Stream.of(texts).map(Rule::parse).toList();
   }
 
-  /** Returns the rights of somebody who is all of these subjects. */
+  /** Returns the combined rights of these subjects. */
   public Rights rights(List<String> subjects) {
     return new Rights(
         subjects.stream()
@@ -81,12 +81,10 @@ public record Policy(
     return new Rights(BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())));
   }
 
-  /** Returns the credentials that are client certificates. */
   public List<CredentialIssued> certificates() {
     return credentials.values().stream().filter(each -> each.type().equals("certificate")).toList();
   }
 
-  /** Returns the names of all roles, sorted. */
   public Set<String> roleNames() {
     Set<String> names = new TreeSet<>(BUILT_IN.keySet());
     names.addAll(roles.keySet());
@@ -94,10 +92,9 @@ public record Policy(
   }
 
   /**
-   * Returns what a second person must be allowed, to approve these actions; empty if none is
-   * needed.
+   * Returns the permissions needed to approve these actions; empty if none needs approval.
    *
-   * @param labels those of all objects
+   * @param labels the labels of every object in the swarm
    */
   public List<Action> approvalsFor(
       List<Action> actions, Supplier<Stream<Map<String, String>>> labels) {
@@ -109,10 +106,10 @@ public record Policy(
   }
 
   /**
-   * Whether the action needs a second person. While anything does, so do changes of the policy:
-   * else an admin could invent the second person.
+   * Whether the action needs approval. Policy changes need it as long as any action does, because
+   * an admin could otherwise create an approver of their own.
    *
-   * @param labels those of all objects
+   * @param labels the labels of every object in the swarm
    */
   public boolean protects(Action action, Supplier<Stream<Map<String, String>>> labels) {
     if (ca == null || HARMLESS.contains(action.verb()) || !action.kind().isShared()) {
@@ -126,10 +123,7 @@ public record Policy(
         : LABELLED.covers(action) || protection.stream().anyMatch(rule -> rule.touches(action));
   }
 
-  /**
-   * Whether a change of the policy gives nobody a right and lifts no protection. Such a change
-   * needs no second person.
-   */
+  /** Whether a change grants no right and lifts no protection, and so needs no approval. */
   public boolean isOnlyTightenedBy(AccessEvent change) {
     return switch (change) {
       case AccessEvent.CredentialRevoked revoked -> true;
@@ -149,7 +143,7 @@ public record Policy(
     return new Rights(rules.stream().map(Rule::stored).toList());
   }
 
-  /** Whether these labels of a service make its updates need a second person. */
+  /** Whether these labels make the updates of a service need approval. */
   public boolean protectsServiceBy(Map<String, String> labels) {
     return ca != null && LABELLED.covers(new Action(Verb.UPDATE, Kind.SERVICE, labels));
   }

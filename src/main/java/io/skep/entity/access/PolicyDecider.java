@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of the policy. */
+/** The decider of the access {@link Policy}: roles, grants, credentials and approvals. */
 public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Policy> {
   private static final String NAME = "[a-zA-Z0-9][\\w.-]{0,63}";
 

@@ -1,4 +1,4 @@
-/** Who may use the API, and who has entered which container. */
+/** The access policy of the API, and the audit records of exec, attach, copy and kill. */
 @NullMarked
 package io.skep.entity.access;
 

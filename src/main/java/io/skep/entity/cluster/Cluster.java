@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param tlsInfo the root CA that nodes trust
  * @param caKey the key of the root CA; null if only an external CA has it
  * @param rotation the next root CA; null if no rotation is in progress
- * @param passes join tokens besides the two of the swarm, by id
- * @param format that of the events which may be written, see {@link Release#format}
+ * @param passes the join tokens with limited lifetime and uses, by id
+ * @param format the newest event format that may be written, see {@link Release#format}
  * @param defaults the format of the release whose {@link io.skep.model.Default defaults} apply.
- *     Only the view knows it for certain, as it also follows from the releases of earlier leaders
- * @param branches those of the log, the oldest first
+ *     Only the view's value is reliable, because it also depends on the releases of earlier leaders
+ * @param branches the points at which the log may have diverged from other copies, oldest first
  * @param revision counts the changes of spec and tokens, from 1
  */
 public record Cluster(
@@ -49,7 +49,7 @@ public record Cluster(
     long revision,
     Instant createdAt,
     Instant updatedAt) {
-  /** Copies the collections. Only release 0.4.0 has stored states without defaults. */
+  /** A {@code defaults} of 0 means release 0.4.0, the only one that stored states without it. */
   public Cluster {
     defaults = defaults == 0 ? Release.FOURTH.format() : defaults;
     passes = Immutable.sortedOrEmpty(passes);
@@ -79,10 +79,7 @@ public record Cluster(
         now);
   }
 
-  /**
-   * Returns the trusted root with the subject and key of the CA that signs now, as the API shows
-   * it.
-   */
+  /** Returns the trusted root with the subject and key of the signing CA, as the API shows it. */
   public TlsInfo signing() {
     return rotation == null
         ? tlsInfo
@@ -92,7 +89,7 @@ public record Cluster(
             rotation.tlsInfo().certIssuerPublicKey());
   }
 
-  /** Returns the pass with this fingerprint, even if it is expired or used up. */
+  /** Returns the limited join token with this fingerprint, even if it is expired or used up. */
   public Optional<JoinPass> pass(String fingerprint) {
     return passes.values().stream()
         .filter(pass -> pass.fingerprint().equals(fingerprint))
@@ -147,18 +144,12 @@ public record Cluster(
         now);
   }
 
-  /**
-   * With a root rotation in progress. The revision stays, as it counts only changes that users
-   * make.
-   */
+  /** Starts a root rotation. The revision is unchanged, because it counts only user changes. */
   Cluster goingOverTo(RootRotation root, Instant now) {
     return rooted(tlsInfo, caKey, workerToken, managerToken, root, passes, now);
   }
 
-  /**
-   * With the rotation finished. All join passes are removed: they contain the digest of the old
-   * root.
-   */
+  /** Switches to the next root and drops the limited join tokens, which embed the old digest. */
   Cluster goneOver(Instant now) {
     return rotation == null
         ? this
@@ -172,7 +163,7 @@ public record Cluster(
             now);
   }
 
-  /** With the present root and this key; cancels a rotation. */
+  /** Keeps the current root, with this key, and cancels any rotation. */
   Cluster staying(@Nullable Sealed key, Instant now) {
     return rooted(tlsInfo, key, workerToken, managerToken, null, passes, now);
   }
@@ -206,7 +197,7 @@ public record Cluster(
         now);
   }
 
-  /** With another join pass; removes the expired ones. */
+  /** Adds a limited join token and removes the expired ones. */
   Cluster with(JoinPass pass, Instant now) {
     Map<String, JoinPass> all = new TreeMap<>(passes);
     all.values().removeIf(old -> !now.isBefore(old.expiresAt()));
@@ -231,12 +222,12 @@ public record Cluster(
   }
 
   Cluster upgradedTo(int newFormat) {
-    // Until 0.4.0, an upgrade also changed the defaults.
+    // Up to release 0.4.0, an upgrade also changed the defaults.
     return unrevised(
         passes, newFormat, newFormat <= Release.FOURTH.format() ? newFormat : defaults, branches);
   }
 
-  /** Returns it with the defaults of the release with this format. */
+  /** Returns a copy that uses the defaults of the release with this format. */
   public Cluster withDefaults(int others) {
     return unrevised(passes, format, others, branches);
   }

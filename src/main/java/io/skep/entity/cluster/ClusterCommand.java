@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands to the cluster object. */
 public sealed interface ClusterCommand {
-  /** Creates the swarm. */
   record InitializeSwarm(ClusterEvent.SwarmInitialized swarm) implements ClusterCommand {}
 
   /**
@@ -34,24 +33,20 @@ public sealed interface ClusterCommand {
    */
   record FinishRootRotation(String issuerPublicKey) implements ClusterCommand {}
 
-  /** Records that the log has branched. */
+  /** Records that the log may diverge from other copies, after a restore or a forced cluster. */
   record StartBranch(Branch branch) implements ClusterCommand {}
 
-  /** Adds a join pass, identified by the fingerprint of its token. */
+  /** Adds a join token with limited lifetime and uses, identified by its fingerprint. */
   record IssueJoinPass(JoinPassIssued pass, Instant now) implements ClusterCommand {}
 
-  /**
-   * Admits a machine by its join token. If two machines compete for the last use, only one is
-   * admitted.
-   */
+  /** Admits a node by a limited join token. Of two that race for the last use, only one wins. */
   record UseJoinPass(String fingerprint, NodeId node, Instant now) implements ClusterCommand {}
 
-  /** Revokes a join pass. */
   record RevokeJoinPass(String id) implements ClusterCommand {}
 
-  /** Raises the format of the swarm's events; it never falls. */
+  /** Raises the storage format of the swarm's events; never lowers it. */
   record FinishUpgrade(int format) implements ClusterCommand {}
 
-  /** Chooses the defaults of the release with this format. */
+  /** Switches to the default settings of the release with this storage format. */
   record AdoptDefaults(int format) implements ClusterCommand {}
 }

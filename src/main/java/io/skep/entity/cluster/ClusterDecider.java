@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of the cluster object. */
+/** The decider of the cluster object: spec, join tokens, root CA and storage format. */
 public final class ClusterDecider implements Decider<ClusterCommand, ClusterEvent, Cluster> {
   @Override
   public Decision<ClusterEvent> decide(@Nullable Cluster state, ClusterCommand command) {

@@ -18,9 +18,9 @@ public sealed interface ClusterEvent {
    * The swarm was created.
    *
    * @param tlsInfo the root CA
-   * @param caKey the key of the root CA, sealed
+   * @param caKey the encrypted key of the root CA
    * @param addressPools CIDRs from which subnets are allocated, null for Docker's default
-   * @param format that of the swarm's events; null for the first one
+   * @param format the storage format of the swarm's events; null means format 1
    */
   record SwarmInitialized(
       ClusterId id,
@@ -34,7 +34,7 @@ public sealed interface ClusterEvent {
       long dataPathPort,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer format)
       implements ClusterEvent {
-    /** A swarm of the newest format. */
+    /** Creates the event with the storage format of this release. */
     public SwarmInitialized(
         ClusterId id,
         SwarmSpec spec,
@@ -58,22 +58,20 @@ public sealed interface ClusterEvent {
           Release.CURRENT.format());
     }
 
-    /** Copies the list. */
     public SwarmInitialized {
       addressPools = Immutable.list(addressPools);
     }
   }
 
   /**
-   * A user changed the spec, or the log has branched.
+   * A user changed the spec, or the log has branched off from its other copies, as after a restore.
    *
-   * @param branch null for a change of the spec. It is no event of its own, because swarms of every
-   *     format are restored
+   * @param branch null for a change of the spec. A branch has no event type of its own, because
+   *     swarms of every storage format can be restored
    */
   record SwarmUpdated(
       SwarmSpec spec, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Branch branch)
       implements ClusterEvent {
-    /** A change of the spec. */
     public SwarmUpdated(SwarmSpec spec) {
       this(spec, null);
     }
@@ -103,7 +101,7 @@ public sealed interface ClusterEvent {
   record RootKept(@Nullable Sealed caKey) implements ClusterEvent {}
 
   /**
-   * A join pass was issued.
+   * A join token with limited lifetime and uses was issued.
    *
    * @param fingerprint SHA-256 of the token, hex; the token itself is not stored
    * @param uses how many machines it admits
@@ -111,15 +109,14 @@ public sealed interface ClusterEvent {
   record JoinPassIssued(String id, String role, String fingerprint, Instant expiresAt, long uses)
       implements ClusterEvent {}
 
-  /** A machine joined with the join pass. */
+  /** A node joined with the limited join token that has this id. */
   record JoinPassUsed(String id, NodeId node) implements ClusterEvent {}
 
-  /** The join pass was revoked. */
   record JoinPassRevoked(String id) implements ClusterEvent {}
 
-  /** Events of this format may follow, which older releases cannot read. */
+  /** Events of this storage format may follow, which older releases cannot read. */
   record UpgradeFinished(int format) implements ClusterEvent {}
 
-  /** An operator has chosen the defaults of the release with this format. */
+  /** An operator chose the default settings of the release with this storage format. */
   record DefaultsAdopted(int format) implements ClusterEvent {}
 }

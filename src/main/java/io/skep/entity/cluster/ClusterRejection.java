@@ -31,7 +31,7 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** There is no join pass with this id. */
+  /** There is no limited join token with this id. */
   record NoSuchJoinPass(String id) implements ClusterRejection {
     @Override
     public Code code() {
@@ -44,7 +44,7 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** The join pass cannot be issued with these values. */
+  /** The limited join token cannot be issued with these values. */
   record BadJoinPass(String message) implements ClusterRejection {
     @Override
     public Code code() {

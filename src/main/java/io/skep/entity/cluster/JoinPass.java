@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A join token besides the two of the swarm, limited in time and in uses. Only the SHA-256 of the
- * token is stored.
+ * A join token with limited lifetime and uses, in addition to the swarm's worker and manager
+ * tokens. Only the SHA-256 of the token is stored.
  *
  * @param role {@code manager} or {@code worker}
  * @param fingerprint SHA-256 of the token, hex
- * @param expiresAt when it expires
  * @param uses how many machines it admits
  * @param usedBy the nodes that have joined with it
  */
@@ -25,12 +24,11 @@ public record JoinPass(
     long uses,
     List<NodeId> usedBy,
     Instant createdAt) {
-  /** Copies the list. */
   public JoinPass {
     usedBy = Objects.requireNonNull(Immutable.list(usedBy));
   }
 
-  /** Whether it admits another machine now. */
+  /** Whether the token is neither expired nor used up. */
   public boolean isOpen(Instant now) {
     return now.isBefore(expiresAt) && usedBy.size() < uses;
   }

@@ -13,7 +13,7 @@ import io.skep.model.Decision;
 import java.time.Instant;
 import java.util.List;
 
-/** The rules for join passes. */
+/** Decides on the commands for a {@link JoinPass}, a join token with limited lifetime and uses. */
 final class JoinPasses {
   private static final int MOST = 1000;
   private static final long MOST_USES = 1000;
@@ -40,7 +40,7 @@ final class JoinPasses {
     return Decision.accept(pass);
   }
 
-  /** Admits a node again that has joined already, as the answer may have been lost. */
+  /** Admits a node. A repeat by the same node succeeds, because the response may have been lost. */
   static Decision<ClusterEvent> use(Cluster swarm, UseJoinPass command) {
     JoinPass pass = swarm.pass(command.fingerprint()).orElse(null);
     if (pass == null) {

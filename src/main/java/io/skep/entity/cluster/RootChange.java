@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /** How an update of the swarm changes the root CA. */
 public sealed interface RootChange {
-  /** Starts a rotation to this root, or changes the one in progress. */
+  /** Starts a rotation to this root, or retargets the rotation in progress. */
   record GoOver(RootRotation rotation) implements RootChange {}
 
   /**
-   * Keeps the present root, and cancels a rotation in progress.
+   * Keeps the current root, and cancels a rotation in progress.
    *
-   * @param caKey the key of the root from now on; null if only an external CA has it
+   * @param caKey the new value of the root's key; null if only an external CA has it
    */
   record Keep(@Nullable Sealed caKey) implements RootChange {}
 }

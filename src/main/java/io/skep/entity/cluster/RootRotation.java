@@ -22,7 +22,6 @@ public record RootRotation(
     String crossSigned,
     Sealed workerToken,
     Sealed managerToken) {
-  /** Returns the same root with this key. */
   public RootRotation with(@Nullable Sealed key) {
     return new RootRotation(tlsInfo, key, crossSigned, workerToken, managerToken);
   }

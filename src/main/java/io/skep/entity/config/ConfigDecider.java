@@ -12,7 +12,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a config. It applies {@link PayloadRules} and has its own types of events. */
+/** The decider of a config: the {@link PayloadRules} shared with secrets, with config events. */
 public record ConfigDecider(String id)
     implements Decider<PayloadCommand, ConfigEvent, SealedPayload> {
   private PayloadRules<ConfigEvent> rules() {

@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A finding or a decision about local volumes. Each is the only event of its entity, and the view
- * folds them into its records.
+ * An observation or a decision about node-local volumes. Each is the only event of its entity; the
+ * view applies them to its {@link VolumeRecord}s.
  */
 public sealed interface DataEvent {
   /** Returns the names of the services that the event concerns. */
   List<String> services();
 
   /**
-   * The volume of an event.
+   * The volume that an event applies to.
    *
-   * @param version that of the record on which the event was decided; it changes no later one
+   * @param version the version of the record on which the event was decided; the event is ignored
+   *     if the record has another version
    */
   record Target(String volume, DataHost host, List<String> services, long version) {
-    /** Copies the list. */
     public Target {
       services = List.copyOf(services);
     }
 
-    /** Returns the target for a record, whose host may have a new node. */
+    /** Returns the target for a record; its host may have rejoined under a new node id. */
     public static Target of(VolumeRecord record, DataHost host) {
       return new Target(record.name(), host, record.services(), record.version());
     }
@@ -44,35 +44,36 @@ public sealed interface DataEvent {
   }
 
   /**
-   * The node has the volume.
+   * The node reported that it has the volume.
    *
-   * @param replaced whether it is another volume than the recorded one, as after a restore
+   * @param replaced whether it is a different volume from the recorded one, as after a restore
    */
   record VolumeSeen(Target target, String id, CopyState state, boolean replaced)
       implements OfVolume {}
 
-  /** The node does not find the volume's files. */
+  /**
+   * The node cannot find the volume's files; {@code movedTo} is the host that has them, or empty.
+   */
   record VolumeLost(Target target, CopyState state, String movedTo) implements OfVolume {}
 
   /**
    * Tasks may start with an empty volume in place of a lost one.
    *
-   * @param asked whether an operator has decided so; else the policy of the services has
+   * @param asked true if an operator decided this, false if the services' policy did
    */
   record VolumeGivenUp(Target target, boolean asked) implements OfVolume {}
 
   /** The volume is gone, and no service needs it. */
   record VolumeDropped(Target target) implements OfVolume {}
 
-  /** These containers run the same program on the volume; none if that has ended. */
+  /** These containers run the same program on the volume concurrently; empty once that ends. */
   record SecondWritersSeen(Target target, List<String> containers) implements OfVolume {
-    /** Copies the list. */
     public SecondWritersSeen {
       containers = List.copyOf(containers);
     }
   }
 
-  /** A slot that waits for the node with its data may start on any node without them. */
+  /** A slot that was waiting for the node with its data may start on any node, without the data. */
   record SlotReleased(String service, long slot) implements DataEvent {
     @Override
     public List<String> services() {
@@ -81,13 +82,12 @@ public sealed interface DataEvent {
   }
 
   /**
-   * Slots return to older copies of their volumes on a host.
+   * Slots switch back to older copies of their volumes on a host.
    *
-   * @param replaced the names under which the host keeps what it had under the volumes' names
+   * @param replaced by volume name, the new name of the volume that the host had under that name
    */
   record SlotsReturned(DataHost host, List<Returned> volumes, Map<String, String> replaced)
       implements DataEvent {
-    /** Copies the collections. */
     public SlotsReturned {
       volumes = List.copyOf(volumes);
       replaced = Immutable.sortedOrEmpty(replaced);
@@ -100,13 +100,14 @@ public sealed interface DataEvent {
   }
 
   /**
-   * A volume to which a slot returns.
+   * A volume that a slot switches back to.
    *
-   * @param copy the name under which its files were kept; that of the volume if they had no other
+   * @param copy the name under which the old copy was stored; the volume's name if it was not
+   *     renamed
    */
   record Returned(SlotUse user, String volume, String copy) {}
 
-  /** An operator accepts that a service has left or lost data. */
+  /** An operator accepted that a service has lost data, or left data behind on another node. */
   record LossAccepted(String service) implements DataEvent {
     @Override
     public List<String> services() {

@@ -1,4 +1,4 @@
-/** The events of the records of local volumes. */
+/** The events that update the swarm's records of node-local volumes. */
 @NullMarked
 package io.skep.entity.data;
 

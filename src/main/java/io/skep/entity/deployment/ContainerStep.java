@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * A container of a Compose project that a deployment stops, or starts again.
  *
- * @param host the node's name
- * @param service the name of the service that takes its place
- * @param needs the names of the services that this one depends on
- * @param running whether it ran when it was taken over
- * @param restart the restart policy that it had then
+ * @param host the node's hostname
+ * @param service the name of the swarm service that replaces the container
+ * @param needs the names of the services that {@code service} depends on
+ * @param running whether the container was running when the deployment took the project over
+ * @param restart the container's restart policy at that time
  */
 public record ContainerStep(
     NodeId node,
@@ -22,15 +22,12 @@ public record ContainerStep(
     List<String> needs,
     boolean running,
     String restart) {
-  /** What the name of each such step begins with. */
   public static final String KIND = "container ";
 
-  /** Copies the list. */
   public ContainerStep {
     needs = List.copyOf(needs);
   }
 
-  /** Returns its name among the steps of a deployment. */
   public String words() {
     return KIND + name + " on " + host;
   }

@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a deployment.
+ * The state of a deployment, which is one change of a whole stack.
  *
- * @param changes without specs once it has ended
- * @param origin the request that has started it
+ * @param changes what it changes; the specs are dropped once it has ended
+ * @param origin the metadata of the request that started it
  * @param updatedAt the time of its last event
  * @param abandoned whether a user has stopped it without a rollback
  */
@@ -29,24 +29,24 @@ public record Deployment(
     List<StepFinished> finished,
     @Nullable DeploymentFailed failure,
     boolean abandoned) {
-  /** Whether it has failed, so that all further steps lead back. */
+  /** Whether the deployment has failed, so that all further steps belong to the rollback. */
   public boolean goesBack() {
     return failure != null;
   }
 
-  /** Whether it has failed, and must leave the stack as it is. */
+  /** Whether the deployment has failed and must not be rolled back. */
   public boolean stopsShort() {
     return goesBack() && (abandoned || !spec.rollback());
   }
 
-  /** Returns how it has finished with an object, on the way there or back. */
+  /** Returns the finished step for an object, in the rollout or in the rollback. */
   public Optional<StepFinished> finished(String object, boolean back) {
     return finished.stream()
         .filter(each -> each.back() == back && each.object().equals(object))
         .findFirst();
   }
 
-  /** Whether a client may see it. */
+  /** Returns the kind, labels and owner that decide which clients may see the deployment. */
   public Topic topic() {
     return new Topic(Kind.SERVICE, labels, origin.principal().subject());
   }

@@ -5,16 +5,17 @@ import io.skep.model.DeploymentId;
 import java.util.Optional;
 
 /**
- * The cause of what a deployment does to other objects. It has the form of a request whose id is
- * that of the deployment, so all of it counts as one change, and the log shows what is done.
+ * The cause recorded in the events that a deployment triggers on other objects. It looks like a
+ * request with the deployment's id, so that all those events count as one change and the log shows
+ * the deployment's progress.
  *
- * @param back whether it is part of the rollback
+ * @param back whether the event is part of the rollback
  */
 public record DeploymentCause(DeploymentId id, boolean back) {
   private static final String FORWARD = "skep deploy";
   private static final String BACK = "skep deploy rollback";
 
-  /** Reads a cause; empty if it is not that of a deployment. */
+  /** Parses a cause; empty if it does not come from a deployment. */
   public static Optional<DeploymentCause> of(Cause cause) {
     boolean back = cause.value().endsWith(BACK);
     return back || cause.value().endsWith(FORWARD)

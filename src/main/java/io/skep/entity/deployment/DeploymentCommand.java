@@ -5,24 +5,23 @@ import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import java.util.List;
 
-/** Commands to a deployment. Those of the leader do nothing if the deployment has moved on. */
+/** Commands to a deployment of a stack. Outdated commands from the leader have no effect. */
 public sealed interface DeploymentCommand {
-  /** Starts it. The admission rules have checked that the stack has no other one under way. */
+  /** Starts the deployment. The admission rules have checked that the stack has no active one. */
   record StartDeployment(DeploymentStarted started) implements DeploymentCommand {}
 
-  /** Stops it at a user's request. Without a rollback, it also stops one that is under way. */
+  /** Cancels at a user's request. If {@code rollback} is false, also stops a running rollback. */
   record CancelDeployment(String reason, boolean rollback) implements DeploymentCommand {}
 
-  /** See {@link StepFinished}. */
   record FinishStep(StepFinished step) implements DeploymentCommand {}
 
-  /** See {@link DeploymentFailed}. */
   record FailDeployment(DeploymentFailed failure) implements DeploymentCommand {}
 
   /**
-   * Ends it.
+   * Ends the deployment.
    *
-   * @param back whether it is the rollback that has nothing left to do
+   * @param back whether it is the rollback, not the rollout, that has finished
+   * @param discarded see {@link DeploymentEvent.DeploymentEnded#discarded}
    */
   record EndDeployment(boolean back, List<String> discarded) implements DeploymentCommand {}
 }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a deployment. It fails at most once, and never goes forward after that. */
+/** The decider of a deployment. A deployment fails at most once, and never resumes afterwards. */
 public record DeploymentDecider(String id)
     implements Decider<DeploymentCommand, DeploymentEvent, Deployment> {
   @Override
@@ -55,7 +55,8 @@ public record DeploymentDecider(String id)
   private static Decision<DeploymentEvent> cancel(Deployment state, CancelDeployment cancel) {
     List<DeploymentEvent> events = new ArrayList<>();
     if (!cancel.rollback() && !state.abandoned()) {
-      events.add(new DeploymentAbandoned()); // First, so that no rollback begins in between.
+      // Stored before the failure, so that no rollback begins between the two events.
+      events.add(new DeploymentAbandoned());
     }
     if (!state.goesBack()) {
       events.add(new DeploymentFailed(cancel.reason(), null));
@@ -65,7 +66,7 @@ public record DeploymentDecider(String id)
 
   private static DeploymentState outcome(Deployment state) {
     if (!state.goesBack()) {
-      // A stop goes on past a node that is down, but has not succeeded then.
+      // Stopping a stack skips nodes that are down, but then counts as failed.
       return state.spec().operation() == Operation.STOP
               && state.finished().stream().anyMatch(step -> step.problem() != null)
           ? DeploymentState.FAILED

@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a deployment. What it does to other objects are events of these. */
+/** Events of a deployment of a stack. Its changes to other objects are those objects' events. */
 public sealed interface DeploymentEvent {
   /**
-   * A user has asked for these changes.
+   * A user requested these changes.
    *
-   * @param labels those that all its services have; they decide who may see the deployment
+   * @param labels the labels common to all its services; they decide who may see the deployment
    */
   record DeploymentStarted(DeploymentSpec spec, Map<String, String> labels, StackChanges changes)
       implements DeploymentEvent {
-    /** Copies the map. */
     public DeploymentStarted {
       labels = Immutable.sortedOrEmpty(labels);
     }
@@ -25,33 +24,33 @@ public sealed interface DeploymentEvent {
    * The deployment is done with an object.
    *
    * @param object the name of a service, or the kind and name of another object
-   * @param back whether this is part of the rollback
-   * @param problem why it has given up on the object; null if all went well
+   * @param back whether the step is part of the rollback
+   * @param problem why the step failed; null on success
    */
   record StepFinished(String object, boolean back, @Nullable String problem)
       implements DeploymentEvent {}
 
   /**
-   * The deployment goes no further.
+   * The rollout was aborted.
    *
-   * @param service the one that has failed; null if none has
+   * @param service the service that failed; null if no service caused the failure
    */
   record DeploymentFailed(String reason, @Nullable ServiceId service) implements DeploymentEvent {}
 
   /**
-   * Nothing is left to do.
+   * The rollout or the rollback is complete.
    *
-   * @param discarded the persistence ids of secrets and configs that it has brought and that do not
-   *     exist, so that their keys are destroyed even if they were never created
+   * @param discarded the persistence ids of the secrets and configs that the deployment was to
+   *     create and that do not exist, so that their keys are destroyed even if they were never
+   *     created
    */
   record DeploymentEnded(DeploymentState outcome, List<String> discarded)
       implements DeploymentEvent {
-    /** Copies the list. */
     public DeploymentEnded {
       discarded = List.copyOf(discarded);
     }
   }
 
-  /** A user wants the stack to stay as it is now, without a rollback. */
+  /** A user chose to leave the stack as it is, without a rollback. */
   record DeploymentAbandoned() implements DeploymentEvent {}
 }

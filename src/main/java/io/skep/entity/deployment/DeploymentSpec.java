@@ -6,18 +6,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a deployment is for, and how it treats trouble.
+ * The description and options of a deployment, which is one change of a whole stack.
  *
- * @param message its author's words; may be empty
+ * @param message the author's description; may be empty
  * @param commit the version of the sources; may be empty
- * @param undoes the deployment that it takes back; null if it has a Compose file
+ * @param undoes the deployment that this one reverts; null if it comes from a Compose file
  * @param timeoutSeconds how long a task may take to become healthy
- * @param allowPending whether it goes on without tasks that no node can run
- * @param rollback whether it is taken back if it fails
- * @param format how its files were read; null for an undo, and from Skep 0.3.0
- * @param operation null if it has files, or is an undo
- * @param overlap whether services change while those that they depend on are still monitored; null
- *     if its author has not chosen
+ * @param allowPending whether to continue although some tasks fit on no node
+ * @param rollback whether to roll back on failure
+ * @param format whether the files were interpreted as by Compose or by {@code docker stack deploy};
+ *     null for an undo, and from Skep 0.3.0
+ * @param operation stop, start or restart; null if the deployment has files or is an undo
+ * @param overlap whether services are updated while their dependencies are still being monitored;
+ *     null for the default
  */
 public record DeploymentSpec(
     String stack,
@@ -30,10 +31,9 @@ public record DeploymentSpec(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String format,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Operation operation,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean overlap) {
-  /** Allows for the pull of a large image. */
+  /** Long enough to pull a large image. */
   public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Creates one without a format. */
   public DeploymentSpec(
       String stack,
       String message,
@@ -45,13 +45,11 @@ public record DeploymentSpec(
     this(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, null, null, null);
   }
 
-  /** Returns the same, but it goes on without tasks that no node can run. */
   public DeploymentSpec allowingPending() {
     return new DeploymentSpec(
         stack, message, commit, undoes, timeoutSeconds, true, rollback, format, operation, overlap);
   }
 
-  /** Returns the same, with the format of its files. */
   public DeploymentSpec readAs(String word) {
     return new DeploymentSpec(
         stack,
@@ -66,7 +64,6 @@ public record DeploymentSpec(
         overlap);
   }
 
-  /** Returns the same, with its author's choice of {@link #overlap}. */
   public DeploymentSpec withOverlap(@Nullable Boolean chosen) {
     return new DeploymentSpec(
         stack,
@@ -82,20 +79,20 @@ public record DeploymentSpec(
   }
 
   /**
-   * Returns the same for an operation. That is never rolled back, as nobody wants a failed stop to
-   * start services, or a failed start to stop them.
+   * Returns a copy for an operation, with rollback disabled, because a failed stop must not start
+   * services and a failed start must not stop them.
    */
   public DeploymentSpec doing(Operation what) {
     return new DeploymentSpec(
         stack, message, commit, undoes, timeoutSeconds, allowPending, false, format, what, overlap);
   }
 
-  /** Whether its changes come from Compose files. */
+  /** Whether the changes come from Compose files. */
   public boolean hasFiles() {
     return undoes == null && operation == null;
   }
 
-  /** Has only the fields of Skep 0.3.0, as the IDs of approvals are made from this text. */
+  /** Prints only the fields of Skep 0.3.0, because approval IDs are derived from this text. */
   @Override
   public String toString() {
     return ("DeploymentSpec[stack=%s, message=%s, commit=%s, undoes=%s, timeoutSeconds=%s,"

@@ -2,21 +2,20 @@ package io.skep.entity.deployment;
 
 import java.util.Locale;
 
-/** How far a deployment is. */
+/** The progress of a deployment, which is one change of a whole stack. */
 public enum DeploymentState {
   RUNNING,
   ROLLING_BACK,
   SUCCEEDED,
-  /** It has failed, and all is as it was before. */
+  /** The deployment failed and was completely rolled back. */
   ROLLED_BACK,
-  /** It has failed, and was not taken back, or not wholly. */
+  /** The deployment failed and was not rolled back, or only in part. */
   FAILED;
 
   public boolean hasEnded() {
     return this != RUNNING && this != ROLLING_BACK;
   }
 
-  /** Returns the name in lower case. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

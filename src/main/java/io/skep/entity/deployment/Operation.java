@@ -2,13 +2,13 @@ package io.skep.entity.deployment;
 
 import java.util.Locale;
 
-/** What a deployment without files does to services, which keep their present specs. */
+/** What a deployment without Compose files does to services, which keep their current specs. */
 public enum Operation {
   STOP,
   START,
   RESTART;
 
-  /** Returns the name in lower case, as in the command and the route. */
+  /** Returns the name in lower case, as in the CLI command and the API route. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a deployment does to one service.
  *
- * @param from the service when the step was planned; null if it creates or keeps the service
- * @param to null if it removes or keeps the service
- * @param successor the id under which a removed service comes back; null for other actions
- * @param fallback where the way back leads if {@code from} is that of a paused update; else null
+ * @param from the service when the step was planned; null for CREATE and KEEP
+ * @param to the target version; null for REMOVE and KEEP
+ * @param successor the id under which a rollback re-creates a removed service; else null
+ * @param fallback the rollback target if {@code from} belongs to a paused update; else null
  */
 public record ServiceStep(
     ServiceId id,
@@ -29,17 +29,15 @@ public record ServiceStep(
     List<Dependency> dependencies,
     @Nullable ServiceId successor,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Version fallback) {
-  /** What happens to the service. */
   public enum Action {
     CREATE,
     UPDATE,
-    /** Rolls back: there are no canaries, and a job does not run. */
+    /** Rolls the service back, without canary tasks and without running a job. */
     REVERT,
     REMOVE,
-    /** Nothing, but others may wait for it. */
+    /** Leaves the service unchanged; other steps may still wait for it. */
     KEEP;
 
-    /** Returns the name in lower case. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -48,38 +46,34 @@ public record ServiceStep(
   /**
    * A spec with its registry credentials.
    *
-   * @param revision the one that had this spec; 0 if none had
-   * @param ending how a service of Compose had ended with it; null if it had not, and before format
-   *     4
+   * @param revision the service revision that had this spec; 0 if none had
+   * @param ending how a Compose service had exited with this spec; null if it had not, and before
+   *     storage format 4
    */
   public record Version(
       ServiceSpec spec,
       @Nullable Sealed registryAuth,
       long revision,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Ending ending) {
-    /** One with which the service is to run. */
     public Version(ServiceSpec spec, @Nullable Sealed registryAuth, long revision) {
       this(spec, registryAuth, revision, null);
     }
 
-    /** Returns it with another spec. */
     public Version withSpec(ServiceSpec other) {
       return new Version(other, registryAuth, revision, ending);
     }
   }
 
-  /** How a service has ended that its restart policy does not start again. */
+  /** How a service exited whose restart policy does not restart it. */
   public enum Ending {
     COMPLETED,
     FAILED
   }
 
-  /** Copies the list. */
   public ServiceStep {
     dependencies = List.copyOf(dependencies);
   }
 
-  /** A step whose way back leads to where it came from. */
   public ServiceStep(
       ServiceId id,
       String name,
@@ -91,55 +85,50 @@ public record ServiceStep(
     this(id, name, action, from, to, dependencies, successor, null);
   }
 
-  /** Returns what the service gets if the step is taken back; null if it is removed then. */
+  /** Returns the version that a rollback restores; null if a rollback removes the service. */
   public @Nullable Version back() {
     return fallback == null ? from : fallback;
   }
 
-  /** Whether it changes the service. */
   public boolean changes() {
     return action != Action.KEEP;
   }
 
-  /** Whether it leaves its service stopped. */
+  /** Whether the step leaves the service stopped. */
   public boolean stops() {
     return to != null && StoppedLabel.isOn(to.spec());
   }
 
-  /** Whether it starts a service that was stopped. */
+  /** Whether the step starts a service that was stopped. */
   public boolean starts() {
     return from != null && to != null && StoppedLabel.isOn(from.spec()) && !stops();
   }
 
-  /** Returns the specs before and after it, as far as it has them. */
+  /** Returns the specs of {@code from} and {@code to}, where present. */
   public Stream<ServiceSpec> specs() {
     return Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to)).map(Version::spec);
   }
 
-  /** Whether it waits for the service with this name. */
   public boolean follows(String service) {
     return dependencies.stream().anyMatch(each -> each.service().equals(service));
   }
 
-  /** Returns the step with other dependencies. */
   public ServiceStep after(List<Dependency> others) {
     return new ServiceStep(id, name, action, from, to, others, successor, fallback);
   }
 
-  /** Returns the step with another spec to give the service. */
   public ServiceStep withSpec(ServiceSpec spec) {
     Version next = Objects.requireNonNull(to).withSpec(spec);
     return new ServiceStep(id, name, action, from, next, dependencies, successor, fallback);
   }
 
-  /** Returns the step with another registry login to give the service. */
   public ServiceStep withLogin(@Nullable Sealed login) {
     Version next = Objects.requireNonNull(to);
     Version changed = new Version(next.spec(), login, next.revision(), next.ending());
     return new ServiceStep(id, name, action, from, changed, dependencies, successor, fallback);
   }
 
-  /** Returns the step without specs. */
+  /** Returns a copy with only the id, name and action. */
   public ServiceStep outline() {
     return new ServiceStep(id, name, action, null, null, List.of(), null);
   }

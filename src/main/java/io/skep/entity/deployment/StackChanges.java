@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a deployment changes. Networks, secrets and configs come first, then cluster volumes,
- * and removals last.
+ * All changes of one deployment. Networks, secrets and configs are applied first, then cluster
+ * volumes, and removals last.
  *
- * @param stops the containers that stop before any service changes
- * @param starts those that start again after all services have changed
- * @param images those that are pinned by their IDs, which must be on their nodes before anything
- *     stops
+ * @param payloads the secrets and configs to create or relabel
+ * @param stops the Compose containers to stop before any service changes
+ * @param starts the Compose containers to start again after all services have changed
+ * @param images images pinned by ID, which must be on their nodes before anything stops
  */
 public record StackChanges(
     List<NewNetwork> networks,
@@ -35,7 +35,6 @@ public record StackChanges(
 
   /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
-    /** Returns its kind and name. */
     public String words() {
       return kind + " " + name;
     }
@@ -45,10 +44,9 @@ public record StackChanges(
     }
   }
 
-  /** A network to create. */
   public record NewNetwork(SharedObject object, NetworkSpec spec) {}
 
-  /** A cluster volume to create, or one that its driver has yet to create. It is never removed. */
+  /** A cluster volume to create, or one that its driver has yet to create. Never removed. */
   public record NewVolume(SharedObject object, VolumeSpec spec) {
     public VolumeId id() {
       return new VolumeId(object.id());
@@ -56,10 +54,10 @@ public record StackChanges(
   }
 
   /**
-   * A secret or config to create, or to give other labels.
+   * A secret or config to create or relabel.
    *
-   * @param from null for a new one
-   * @param content null unless it is new
+   * @param from the current spec; null for a new object
+   * @param content the encrypted data; null unless the object is new
    */
   public record PayloadStep(
       SharedObject object,
@@ -67,7 +65,6 @@ public record StackChanges(
       PayloadSpec to,
       @Nullable SealedBytes content) {}
 
-  /** Copies the lists. */
   public StackChanges {
     networks = List.copyOf(networks);
     payloads = List.copyOf(payloads);
@@ -79,7 +76,6 @@ public record StackChanges(
     images = images == null ? List.of() : List.copyOf(images);
   }
 
-  /** Changes without containers. */
   public StackChanges(
       List<NewNetwork> networks,
       List<PayloadStep> payloads,
@@ -89,7 +85,6 @@ public record StackChanges(
     this(networks, payloads, services, removals, volumes, List.of(), List.of(), List.of());
   }
 
-  /** Changes without new cluster volumes. */
   public StackChanges(
       List<NewNetwork> networks,
       List<PayloadStep> payloads,
@@ -98,28 +93,24 @@ public record StackChanges(
     this(networks, payloads, services, removals, List.of());
   }
 
-  /** Returns these changes with other containers to stop and to start. */
   public StackChanges withContainers(List<ContainerStep> stopped, List<ContainerStep> started) {
     return new StackChanges(
         networks, payloads, services, removals, volumes, stopped, started, images);
   }
 
-  /** Returns these changes with other steps for the services. */
   public StackChanges withServices(List<ServiceStep> steps) {
     return new StackChanges(networks, payloads, steps, removals, volumes, stops, starts, images);
   }
 
-  /** Returns these changes with other images to send. */
   public StackChanges withImages(List<ImageStep> sent) {
     return new StackChanges(networks, payloads, services, removals, volumes, stops, starts, sent);
   }
 
-  /** Whether it stops or starts containers of a Compose project. */
+  /** Whether containers of a Compose project are stopped or started. */
   public boolean hasContainers() {
     return !stops.isEmpty() || !starts.isEmpty();
   }
 
-  /** Whether there is anything to do. */
   public boolean any() {
     return !networks.isEmpty()
         || !payloads.isEmpty()
@@ -129,7 +120,7 @@ public record StackChanges(
         || services.stream().anyMatch(ServiceStep::changes);
   }
 
-  /** Returns the networks, secrets and configs that it creates. */
+  /** Returns the networks, secrets and configs to create. */
   public List<SharedObject> created() {
     return Stream.concat(
             networks.stream().map(NewNetwork::object),
@@ -137,13 +128,13 @@ public record StackChanges(
         .toList();
   }
 
-  /** Returns the step for the service with this name. */
   public Optional<ServiceStep> service(String name) {
     return services.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
   /**
-   * Returns only what it does to which service, and its volumes and containers, which outlast it.
+   * Returns what is retained after the deployment ends: the action for each service, and the
+   * volumes and containers, which outlive the deployment.
    */
   StackChanges outline() {
     return new StackChanges(
@@ -157,7 +148,7 @@ public record StackChanges(
         List.of());
   }
 
-  /** Whether these create a cluster volume that a service mounts. */
+  /** Whether these changes create a cluster volume that the service mounts. */
   public boolean providesFor(ServiceSpec service) {
     return ClusterMount.of(service.taskTemplate()).stream()
         .anyMatch(mount -> volumes.stream().anyMatch(each -> mount.selects(each.spec())));

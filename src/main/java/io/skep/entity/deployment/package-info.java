@@ -1,4 +1,4 @@
-/** A deployment: one change of a whole stack, which the leader carries out or takes back. */
+/** A deployment: one change of a whole stack, which the leader carries out or rolls back. */
 @NullMarked
 package io.skep.entity.deployment;
 

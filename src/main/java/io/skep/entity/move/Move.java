@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The state of a move.
+ * The state of a move of local volumes to other nodes. A part is a group of volumes that move
+ * together. After a part has moved, the source node renames its copies to set them aside.
  *
- * @param by who has started it
- * @param part the number of the present part, from 0; all earlier ones have moved
- * @param problem why it was given up; empty if it was not
- * @param untidy the parts that have moved, but whose old copies still have the real names. Nothing
- *     waits for them, as a full disk is a good reason to move, and may keep a node from renaming.
- * @param oldCopies the names under which the old node keeps what has moved, by the real names
- * @param replaced the same for what the new nodes had under those names before
+ * @param by the client that started the move
+ * @param part the index of the current part, from 0; all earlier ones have moved
+ * @param problem why the move was aborted; empty if it was not
+ * @param untidy the parts that have moved but whose source copies are not renamed yet. Later parts
+ *     do not wait for the renames, because a full disk, a likely reason to move, can block them.
+ * @param oldCopies by volume name, the name of the copy that the source node has set aside
+ * @param replaced the same for volumes of those names that the target nodes already had
  */
 public record Move(
     MoveSpec spec,
@@ -27,27 +28,25 @@ public record Move(
     List<Integer> untidy,
     Map<String, String> oldCopies,
     Map<String, String> replaced) {
-  /** A node whose copy of a part no task may use. */
+  /** A node's copy of a part that no task may use. */
   public record Closed(MoveSpec.Host host, MoveSpec.Part part) {}
 
-  /** Copies the collections. */
   public Move {
     untidy = List.copyOf(untidy);
     oldCopies = Immutable.sortedOrEmpty(oldCopies);
     replaced = Immutable.sortedOrEmpty(replaced);
   }
 
-  /** Returns the present part; after the last one has moved, still that. */
+  /** Returns the part being moved, or the last part once all have moved. */
   public MoveSpec.Part present() {
     return spec.parts().get(Math.min(part, spec.parts().size() - 1));
   }
 
-  /** Returns the parts that are still to move. */
   public List<MoveSpec.Part> outstanding() {
     return phase.isBeforeSwitch() ? spec.parts().subList(part, spec.parts().size()) : List.of();
   }
 
-  /** Returns the copies that do not count, or may not in a moment, and have the real names. */
+  /** Returns the copies that still bear the volumes' names but are stale, or soon may be. */
   public List<Closed> closed() {
     List<Closed> all = new ArrayList<>();
     untidy.forEach(number -> all.add(new Closed(spec.from(), spec.parts().get(number))));
@@ -60,7 +59,7 @@ public record Move(
     return all;
   }
 
-  /** Whether it is still going to change this volume on this node. */
+  /** Whether the move is still going to change this volume on this node. */
   public boolean claims(NodeId node, String volume) {
     return Stream.concat(
             closed().stream().filter(each -> each.host().id().equals(node)).map(Closed::part),

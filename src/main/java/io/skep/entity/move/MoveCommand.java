@@ -1,16 +1,15 @@
 package io.skep.entity.move;
 
-/** The commands of a move. */
+/** Commands to a move, which transfers local volumes to other nodes. */
 public sealed interface MoveCommand {
-  /** Starts it. */
   record StartMove(MoveSpec spec) implements MoveCommand {}
 
-  /** Ends a phase, unless the move is in another one by now. */
+  /** Ends a phase; has no effect if the move is no longer in that phase. */
   record FinishPhase(MoveEvent.Step step) implements MoveCommand {}
 
-  /** Ends it in a restored swarm. */
+  /** Ends the move as failed after the swarm was restored from a backup. */
   record ForgetMove() implements MoveCommand {}
 
-  /** Gives up what has not moved yet. */
+  /** Aborts the move; volumes that have already moved stay on their new nodes. */
   record AbandonMove(String reason) implements MoveCommand {}
 }

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a move. A part either moves or is given up, whichever is stored first. */
+/**
+ * The decider of a move of local volumes to other nodes. Each part, a group of volumes that move
+ * together, is either moved or aborted, whichever event is stored first.
+ */
 public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, Move> {
   private static final int LONGEST_REASON = 2_000;
 

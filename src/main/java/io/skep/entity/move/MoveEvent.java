@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What happens to a move. Of each part, the old node's copy counts until {@link DataMoved}, and the
- * new node's from then on.
+ * Events of a move of local volumes to other nodes. A part is a group of volumes that move
+ * together. The source's copy of a part is authoritative until {@link DataMoved}, then the
+ * target's.
  */
 public sealed interface MoveEvent {
-  /** The first part is being copied. */
+  /** The move started with copying its first part. */
   record MoveStarted(MoveSpec spec) implements MoveEvent {}
 
-  /** The end of a phase of the part with this number. */
+  /** The end of one phase of one part. */
   sealed interface Step extends MoveEvent {
-    /** Returns the number of the part. */
+    /** Returns the index of the part, from 0. */
     int part();
 
-    /** Returns the phase that it ends. */
     default MovePhase ends() {
       return switch (this) {
         case DataCopied _ -> MovePhase.COPYING;
@@ -34,13 +34,13 @@ public sealed interface MoveEvent {
   /** Little is left to copy, so the tasks stop. */
   record DataCopied(int part) implements Step {}
 
-  /** The tasks have stopped, and the new node has an exact copy on its disk. */
+  /** The tasks have stopped, and the target node has an exact copy on its disk. */
   record CopyVerified(int part) implements Step {}
 
   /**
-   * The copy of the volumes on {@code to} counts.
+   * The copy of the volumes on {@code to} became authoritative.
    *
-   * @param replaced the names under which that node keeps what it had under the real ones
+   * @param replaced by volume name, the new name of the volume that {@code to} had under that name
    */
   record DataMoved(
       int part,
@@ -49,41 +49,40 @@ public sealed interface MoveEvent {
       MoveSpec.Host to,
       Map<String, String> replaced)
       implements Step {
-    /** Copies the collections. */
     public DataMoved {
       volumes = List.copyOf(volumes);
       replaced = Immutable.sortedOrEmpty(replaced);
     }
   }
 
-  /** The old node keeps its copy under these names, by the real ones. */
+  /** The source node renamed its copies; {@code names} maps each volume name to the new name. */
   record OldCopyKept(int part, Map<String, String> names) implements Step {
-    /** Copies the map. */
     public OldCopyKept {
       names = Immutable.sortedOrEmpty(names);
     }
   }
 
-  /** The old node's availability is drain. */
+  /** The source node's availability was set to drain. */
   record DrainBegun(int part) implements Step {}
 
   /**
-   * The new node has no volume of the part that was given up under its real name.
+   * After an abort, the target node no longer has any volume of the part under its original name.
    *
-   * @param kept the names under which it keeps copies, by the volume's real name
+   * @param kept by volume name, the names under which the target node retains copies
    */
   record CopyDiscarded(
       int part, @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> kept)
       implements Step {
-    /** Copies the map. */
     public CopyDiscarded {
       kept = Immutable.sortedOrEmpty(kept);
     }
   }
 
-  /** The swarm was restored. The nodes may have gone on since the backup, so they get no order. */
+  /**
+   * The swarm was restored. The nodes get no instructions, because they may be ahead of the backup.
+   */
   record MoveForgotten() implements MoveEvent {}
 
-  /** What has not moved yet stays where it is, and the node is not drained. */
+  /** The move was aborted: remaining parts stay where they are, and the node is not drained. */
   record MoveAbandoned(String reason) implements MoveEvent {}
 }

@@ -2,39 +2,40 @@ package io.skep.entity.move;
 
 import java.util.Locale;
 
-/** Where a move is. The first three are those of each of its parts. */
+/**
+ * The phase of a move of local volumes to other nodes. The first three phases repeat for each part,
+ * a group of volumes that move together.
+ */
 public enum MovePhase {
   /** The volumes are copied while their tasks run. */
   COPYING,
-  /** The tasks stop, and the rest is copied. */
+  /** The tasks stop, and the remaining data is copied. */
   STOPPING,
-  /** The new node gives its copy the real names. The old node's copy still counts. */
+  /** The target renames its copies to the volumes' names. The source is still authoritative. */
   SWITCHING,
-  /** All parts have moved, and the node is to be drained. */
+  /** All parts have moved, and the source node is to be drained. */
   DRAINING,
-  /** The present part was given up, and the new node deletes its copy. */
+  /** The current part was aborted, and the target node deletes its copy. */
   DISCARDING,
-  /** Nothing is left but for the old node to set copies aside. */
+  /** The source node still has to rename its outdated copies; all else is done. */
   TIDYING,
   DONE,
   FAILED;
 
-  /** Returns its name in the API. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the present part may still move, and has not yet. */
+  /** Whether the current part has neither moved nor been aborted yet. */
   public boolean isBeforeSwitch() {
     return compareTo(SWITCHING) <= 0;
   }
 
-  /** Whether no task may use the volumes of the present part. */
+  /** Whether no task may use the volumes of the current part. */
   public boolean stopsTasks() {
     return this == STOPPING || this == SWITCHING;
   }
 
-  /** Whether nothing is left to do. */
   public boolean hasEnded() {
     return this == DONE || this == FAILED;
   }

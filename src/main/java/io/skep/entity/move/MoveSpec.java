@@ -8,21 +8,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a move is to do.
+ * The plan of a move, which transfers local volumes from one node to others.
  *
- * @param parts carried out one after the other
- * @param drain null unless the node is drained once all parts have moved
+ * @param parts moved one after the other
+ * @param drain null unless the source node is to be drained once all parts have moved
  */
 public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
-  /** The most volumes that one move takes. */
   public static final int MOST_VOLUMES = 500;
 
-  /** Copies the list. */
   public MoveSpec {
     parts = List.copyOf(parts);
   }
 
-  /** Returns the names by which people know the move: its old node, its services and slots. */
+  /** Returns the names that users can refer to the move by: source host, services and slots. */
   public Set<String> names() {
     return Stream.concat(
             Stream.of(from.hostname()),
@@ -32,7 +30,7 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
         .collect(Collectors.toSet());
   }
 
-  /** A node. Its name and address are kept, as its host may join again with another id. */
+  /** A node. Its name and address are stored because the host may rejoin with another id. */
   public record Host(NodeId id, String hostname, String address) {}
 
   /**
@@ -42,24 +40,23 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
    * @param volume its name on the node
    */
   public record Use(String service, long slot, String source, String volume) {
-    /** Whether it is a path of the host instead. That is not copied, but ties the slot too. */
+    /** Whether this is a host path, which is not copied but also ties the slot to its node. */
     public boolean hasPath() {
       return volume.startsWith("/");
     }
 
-    /** Returns the slot, such as {@code db.1}. */
+    /** Returns the slot's name, such as {@code db.1}. */
     public String slotName() {
       return slot == 0 ? service : service + "." + slot;
     }
   }
 
   /**
-   * Volumes that move together, as slots share them.
+   * Volumes that move together because slots share them.
    *
    * @param bytes their size when the move was planned
    */
   public record Part(Host to, List<Use> uses, long bytes) {
-    /** Copies the list. */
     public Part {
       uses = List.copyOf(uses);
     }
@@ -83,7 +80,7 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
   /**
    * How the node is drained.
    *
-   * @param deadline null for the node's usual one
+   * @param deadline null for the node's default deadline
    * @param leaveData whether to drain although slots still have data there
    */
   public record Drain(@Nullable String deadline, boolean leaveData) {}

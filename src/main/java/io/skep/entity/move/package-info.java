@@ -1,4 +1,4 @@
-/** A move: takes local volumes from one node to others, and the slots that use them. */
+/** A move: transfers local volumes, and the service slots that use them, to other nodes. */
 @NullMarked
 package io.skep.entity.move;
 

@@ -12,14 +12,12 @@ import org.pcollections.PMap;
  *
  * @param containers the connected containers that belong to no task, by {@link
  *     ContainerEndpoint#container}
- * @param removed whether it was removed
  */
 public record Network(
     NetworkSpec spec,
     Instant createdAt,
     PMap<String, ContainerEndpoint> containers,
     boolean removed) {
-  /** Creates a network without containers. */
   public Network(NetworkSpec spec, Instant createdAt, boolean removed) {
     this(spec, createdAt, HashTreePMap.empty(), removed);
   }

@@ -6,12 +6,12 @@ import io.skep.model.address.NetworkAllocation;
 import io.skep.model.spec.NetworkSpec;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to a network. Specs must be validated before. */
+/** Commands to a network. The caller must have validated the specs. */
 public sealed interface NetworkCommand {
   /**
    * Creates the network. The admission rules have checked that its name and subnets are free.
    *
-   * @param allocation what an overlay network gets; null for other networks
+   * @param allocation the subnets and VXLAN ids of an overlay network; null for other networks
    */
   record CreateNetwork(NetworkSpec spec, @Nullable NetworkAllocation allocation)
       implements NetworkCommand {
@@ -22,16 +22,16 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Connects a container that belongs to no task.
+   * Connects a standalone container, which belongs to no task.
    *
-   * @param endpoint without an address for any, or with the one that its user wants
+   * @param endpoint with the address that the user requested, or without one to have it allocated
    */
   record AttachContainer(ContainerEndpoint endpoint) implements NetworkCommand {}
 
-  /** Records what its node has seen of such a container; does nothing if it is not connected. */
+  /** Records the observed state of a standalone container; does nothing if it is not connected. */
   record ObserveContainer(String container, ObservedContainer observed) implements NetworkCommand {}
 
-  /** Disconnects such a container; does nothing if it is not connected. */
+  /** Disconnects a standalone container; does nothing if it is not connected. */
   record DetachContainer(String container) implements NetworkCommand {}
 
   /** Removes the network. The admission rules have checked that it is not in use. */

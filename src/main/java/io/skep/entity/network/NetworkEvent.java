@@ -12,26 +12,25 @@ public sealed interface NetworkEvent {
   /**
    * The network was created.
    *
-   * @param allocation what an overlay network got; null for other networks, and in events of early
-   *     versions, for which the view derives it
+   * @param allocation the subnets and VXLAN ids of an overlay network; null for other networks, and
+   *     in events of early versions, for which the view derives it
    */
   record NetworkCreated(
       NetworkSpec spec,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NetworkAllocation allocation)
       implements NetworkEvent {
-    /** An event without an allocation. */
     public NetworkCreated(NetworkSpec spec) {
       this(spec, null);
     }
   }
 
-  /** A container that belongs to no task was connected. */
+  /** A standalone container, which belongs to no task, was connected. */
   record ContainerAttached(ContainerEndpoint endpoint) implements NetworkEvent {}
 
-  /** Such a container has started, stopped or got another name. */
+  /** A standalone container was started, stopped or renamed. */
   record ContainerObserved(String container, ObservedContainer observed) implements NetworkEvent {}
 
-  /** Such a container was disconnected, and its address is free again. */
+  /** A standalone container was disconnected, and its address is free again. */
   record ContainerDetached(String container) implements NetworkEvent {}
 
   /** The network was removed, and its subnets are free again. */

@@ -18,7 +18,6 @@ public sealed interface NetworkRejection extends Rejection {
     }
   }
 
-  /** A service uses the network. */
   record InUse(String id, String service) implements NetworkRejection {
     @Override
     public Code code() {
@@ -72,7 +71,7 @@ public sealed interface NetworkRejection extends Rejection {
     }
   }
 
-  /** The address that a container should get is not free, or in no subnet of the network. */
+  /** The address requested for a container is in use, or outside the network's subnets. */
   record AddressTaken(String network, String address) implements NetworkRejection {
     @Override
     public Code code() {

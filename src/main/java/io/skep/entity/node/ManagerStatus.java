@@ -14,7 +14,6 @@ import io.skep.model.spec.node.Reachability;
 @DockerJson
 public record ManagerStatus(
     @OmitZero boolean leader, String reachability, @JsonProperty("Addr") String address) {
-  /** Creates a status. */
   public ManagerStatus(boolean leader, Reachability reachability, String address) {
     this(leader, reachability.toString(), address);
   }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The state of a node.
  *
  * @param revision counts the changes of its spec, from 1
- * @param drainedAt since when its availability is drain; null if it is another
- * @param conditions what it cannot do, the most serious first; a node that is not ready keeps the
- *     last ones that it has reported
+ * @param drainedAt when its availability became drain; null if it is not drain
+ * @param conditions its reported problems, such as a full disk, the most serious first; a node that
+ *     is not ready keeps the last ones that it reported
  */
 public record Node(
     NodeSpec spec,
@@ -36,23 +36,22 @@ public record Node(
     boolean removed,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NodeCondition> conditions) {
 
-  /** Copies the list, which snapshots of earlier releases lack. */
+  /** Accepts null conditions, because snapshots of earlier releases have none. */
   public Node {
     conditions = conditions == null ? List.of() : List.copyOf(conditions);
   }
 
-  /** Returns the release that it last ran; 0.1.0 did not tell. */
+  /** Returns the Skep release that the node last ran; 0.1.0 did not report its version. */
   public Release release() {
     Release told = description == null ? null : description.release();
     return told == null ? Release.FIRST : told;
   }
 
-  /** Returns its condition of this type, if it has one. */
   public Optional<NodeCondition> condition(NodeCondition.Type type) {
     return conditions.stream().filter(each -> type.is(each.type())).findFirst();
   }
 
-  /** Returns the message of its status, followed by its conditions; empty if it has neither. */
+  /** Returns the status message followed by the conditions; empty if there is neither. */
   public Optional<String> statusMessage() {
     Stream<String> described =
         conditions.stream().map(each -> each.summary() + ": " + each.message());
@@ -62,27 +61,25 @@ public record Node(
         .filter(text -> !text.isEmpty());
   }
 
-  /** Whether the node is ready: it responds. Its conditions may still keep tasks from it. */
+  /** Whether the node responds. Its conditions may still prevent it from taking tasks. */
   public boolean isReady() {
     return NodeState.READY.is(status.state());
   }
 
-  /** Whether the node has stopped answering, but is not down yet. Its tasks may be unreachable. */
+  /** Whether the node has stopped responding but is not down yet. Its tasks may be unreachable. */
   public boolean isSilent() {
     return NodeState.UNKNOWN.is(status.state()) && NodeStatus.SILENT.equals(status.message());
   }
 
-  /** Whether other nodes may fail to reach its tasks: it is silent, or has lost its address. */
+  /** Whether other nodes may fail to reach its tasks: it is silent, or its address changed. */
   public boolean isOutOfReach() {
     return isSilent() || condition(NodeCondition.Type.ADDRESS_CHANGED).isPresent();
   }
 
-  /** Whether it is a manager that the leader does not reach. */
   public boolean isUnreachableManager() {
     return managerStatus != null && Reachability.UNREACHABLE.is(managerStatus.reachability());
   }
 
-  /** Whether the node is down. */
   public boolean isDown() {
     return NodeState.DOWN.is(status.state());
   }
@@ -102,7 +99,7 @@ public record Node(
     return Availability.DRAIN.is(spec.availability());
   }
 
-  /** Returns what this driver of cluster volumes says of the node; empty if the node lacks it. */
+  /** Returns the node's info from this CSI driver; empty if the node does not have the driver. */
   public Optional<CsiInfo> driver(String name) {
     return Optional.ofNullable(description).flatMap(said -> said.driver(name));
   }
@@ -158,7 +155,7 @@ public record Node(
         conditions);
   }
 
-  /** A condition that goes on keeps the time of its beginning. */
+  /** Replaces the conditions; a condition that persists keeps its start time. */
   Node withConditions(List<NodeCondition> reported, Instant time) {
     List<NodeCondition> dated =
         reported.stream().map(each -> each.withSince(beginning(each.type()).orElse(time))).toList();

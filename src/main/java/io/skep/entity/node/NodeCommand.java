@@ -35,17 +35,15 @@ public sealed interface NodeCommand {
    */
   record UpdateNode(NodeSpec spec, long expectedRevision) implements NodeCommand {}
 
-  /** Records that the node has restored network settings which somebody else had changed. */
+  /** Records that the node has repaired network settings that were changed outside Skep. */
   record ReportRepairs(List<String> repairs) implements NodeCommand {
-    /** Copies the list. */
     public ReportRepairs {
       repairs = List.copyOf(repairs);
     }
   }
 
-  /** Replaces the node's conditions. */
+  /** Replaces the node's conditions: its reported problems, such as a full disk. */
   record SetNodeConditions(List<NodeCondition> conditions) implements NodeCommand {
-    /** Copies the list. */
     public SetNodeConditions {
       conditions = List.copyOf(conditions);
     }

@@ -29,29 +29,26 @@ public sealed interface NodeEvent {
   record NodeUpdated(NodeSpec spec) implements NodeEvent {}
 
   /**
-   * The node has restored network settings that somebody else had changed.
+   * The node repaired network settings that were changed outside Skep.
    *
-   * @param repairs what was wrong, in words
+   * @param repairs a description of each problem
    */
   record NetworksRepaired(List<String> repairs) implements NodeEvent {
-    /** Copies the list. */
     public NetworksRepaired {
       repairs = List.copyOf(repairs);
     }
   }
 
   /**
-   * A condition of the node has begun, changed or ended.
+   * A condition (a problem of the node, such as a full disk) began, changed or ended.
    *
-   * @param conditions all that it has now
+   * @param conditions all current conditions of the node
    */
   record NodeConditionsChanged(List<NodeCondition> conditions) implements NodeEvent {
-    /** Copies the list. */
     public NodeConditionsChanged {
       conditions = List.copyOf(conditions);
     }
   }
 
-  /** The node was removed from the swarm. */
   record NodeRemoved() implements NodeEvent {}
 }

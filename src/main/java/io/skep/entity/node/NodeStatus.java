@@ -14,22 +14,21 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record NodeStatus(
     String state, @Nullable String message, @JsonProperty("Addr") @Nullable String address) {
-  /** The message of a node that does not obey the manager of a restored swarm. */
+  /** The message for a node that was left out when the swarm was restored as a separate one. */
   public static final String LEFT_BY_RESTORE = "the swarm was restored without this node";
 
-  /** The message of a node in state unknown whose host may have failed. */
+  /** The message for a node in state unknown whose host may have failed. */
   public static final String SILENT = "it does not answer; its tasks are kept until it is down";
 
-  /** How the message of a node in state unknown ends if only its daemon is gone. */
+  /** The end of the message for a node in state unknown of which only the daemon is down. */
   public static final String KEPT = "its tasks run on until it is back";
 
-  /** The message of a node that is down because it has left. */
+  /** The message for a node that is down because it has left. */
   public static final String LEFT = "node left the swarm";
 
-  /** The message of a worker between its promotion and its first session as a manager. */
+  /** The message for a worker between its promotion and its first session as a manager. */
   public static final String PROMOTED = "it is becoming a manager; its tasks run on";
 
-  /** Creates a status. */
   public NodeStatus(NodeState state, @Nullable String message, @Nullable String address) {
     this(state.toString(), message, address);
   }

@@ -3,7 +3,7 @@ package io.skep.entity.payload;
 import io.skep.model.SealedBytes;
 import io.skep.model.spec.PayloadSpec;
 
-/** Commands to a secret or a config. Specs must be validated, and payloads encrypted, before. */
+/** Commands to a secret or a config. The caller validates specs and encrypts payloads. */
 public sealed interface PayloadCommand {
   /** Creates the object. The admission rules have checked that its name is free. */
   record CreatePayload(PayloadSpec spec, SealedBytes sealed) implements PayloadCommand {}

@@ -27,7 +27,6 @@ public sealed interface PayloadRejection extends Rejection {
    * @param kind secret or config
    */
   record InUse(EntityKind kind, String name, List<String> services) implements PayloadRejection {
-    /** Copies the list. */
     public InUse {
       services = List.copyOf(services);
     }

@@ -31,7 +31,6 @@ public record PayloadRules<E>(
     BiFunction<PayloadSpec, SealedBytes, E> created,
     Function<PayloadSpec, E> updated,
     E removed) {
-  /** Decides on a command. */
   public Decision<E> decide(@Nullable SealedPayload state, PayloadCommand command) {
     if (state == null) {
       return command instanceof CreatePayload create
@@ -66,7 +65,7 @@ public record PayloadRules<E>(
         : Decision.refuse(new OutOfSequence());
   }
 
-  /** Applies a creation; has no effect if the object exists. */
+  /** Has no effect if the object exists. */
   public static SealedPayload begin(
       @Nullable SealedPayload state, PayloadSpec spec, SealedBytes sealed, Meta meta) {
     return state == null
@@ -74,28 +73,23 @@ public record PayloadRules<E>(
         : state;
   }
 
-  /**
-   * Applies new labels.
-   *
-   * @throws IllegalStateException if the object was never created
-   */
   public SealedPayload label(@Nullable SealedPayload state, PayloadSpec spec, Meta meta) {
     SealedPayload before = begun(state);
     return new SealedPayload(
         spec, before.sealed(), before.revision() + 1, before.createdAt(), meta.time(), false);
   }
 
-  /**
-   * Applies a removal.
-   *
-   * @throws IllegalStateException if the object was never created
-   */
   public SealedPayload end(@Nullable SealedPayload state, Meta meta) {
     SealedPayload before = begun(state);
     return new SealedPayload(
         before.spec(), before.sealed(), before.revision(), before.createdAt(), meta.time(), true);
   }
 
+  /**
+   * Returns the state.
+   *
+   * @throws IllegalStateException if the object was never created
+   */
   private SealedPayload begun(@Nullable SealedPayload state) {
     if (state == null) {
       throw new IllegalStateException(kind + " " + id + ": does not start with its creation");

@@ -17,7 +17,6 @@ public record CommandRefused(
     String target,
     String reason,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long repeated) {
-  /** A single command was refused. */
   public CommandRefused(String kind, String target, String reason) {
     this(kind, target, reason, null);
   }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a request with an idempotency key.
  *
- * @param digest a digest of the whole request; sealed, as the request may contain a secret
- * @param answer null until the response is known
+ * @param digest a digest of the whole request; encrypted because the request may contain a secret
+ * @param answer the response; null until it is known
  */
 public record Request(Sealed digest, Instant begunAt, @Nullable Answer answer)
     implements RequestState {}

@@ -13,8 +13,8 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a request with an idempotency key. The id of the entity is a digest of the key.
- * Entities with other ids record each served request once.
+ * The decider of a request with an idempotency key, whose entity id is a digest of the key.
+ * Entities with other ids store {@link RequestServed} audit records, dropping duplicates.
  */
 public final class RequestDecider implements Decider<RequestCommand, RequestEvent, RequestState> {
   @Override
@@ -44,7 +44,7 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
     return switch (event) {
       case RequestServed served -> new RequestState.Served(keys(known).and(key(served)));
       case RequestBegun begun -> new Request(begun.digest(), meta.time(), null);
-      // The beginning of a request whose key has expired may be in the archive.
+      // The state is null if the key has expired and RequestBegun was archived.
       case RequestAnswered answered ->
           state == null
               ? new RequestState.Served(RecentKeys.NONE)

@@ -2,7 +2,7 @@ package io.skep.entity.request;
 
 import io.skep.model.Sealed;
 
-/** Events of a request with an idempotency key, and the record of a served one. */
+/** Events of a request with an idempotency key, plus the audit record {@link RequestServed}. */
 public sealed interface RequestEvent
     permits RequestEvent.RequestBegun, RequestEvent.RequestAnswered, RequestServed {
   /** The request began. It replaces an older one with the same key. */

@@ -4,7 +4,7 @@ import io.skep.model.Rejection;
 
 /** Reasons why a command to a request with an idempotency key is refused. */
 public sealed interface RequestRejection extends Rejection {
-  /** A request with the same key has begun, and is not forgotten yet. */
+  /** A request with the same key has begun and has not expired yet. */
   record KeyTaken() implements RequestRejection {
     @Override
     public Code code() {

@@ -8,21 +8,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node has served a request that changed something of its own, or that handed out keys or data.
- * Is also the command that records it.
+ * The audit record of an API request that changed something local to a node, or that returned keys
+ * or data. Also serves as the command that records it.
  *
  * @param action such as stop, remove or read
- * @param kind what it was done to, such as container, volume or backup
+ * @param kind the kind of object, such as container, volume or backup
  * @param name the object's name; empty if it has none
- * @param id the object's id at its engine; empty if that is not known
+ * @param id the object's id in the Docker Engine; empty if unknown
  * @param task the id of the container's task; else empty
  * @param service the id of the service that the object belongs to; else empty
  * @param serviceName the name of that service
- * @param details each a word, or a word and a value, such as {@code image nginx}; has no secrets
- * @param node the id of the node that served it
- * @param at when it began, by that node's clock
- * @param status that of the response; 0 if the node has not seen one
- * @param repeated for how many equal requests it stands; null for one
+ * @param details each a keyword with an optional value, such as {@code image nginx}; no secrets
+ * @param node the id of the node that served the request
+ * @param at when the request began, by that node's clock
+ * @param status the HTTP status; 0 if the node saw no response
+ * @param repeated how many identical requests this record stands for; null for one
  */
 public record RequestServed(
     String action,
@@ -38,20 +38,19 @@ public record RequestServed(
     int status,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long repeated)
     implements RequestEvent, RequestCommand {
-  /** The detail of work that has failed after the head of its response was sent. */
+  /** The entry in {@code details} if the request failed after the response headers were sent. */
   public static final String FAILED = "failed";
 
-  /** Returns the id of the entities that collect what was done to the container of a task. */
+  /** Returns the id of the entities that collect the audit records of a task's container. */
   public static String entityOf(String task) {
     return "task-" + task;
   }
 
-  /** Whether it belongs to the service with this name or id. */
   public boolean isOfService(String wanted) {
     return !service.isEmpty() && (service.equals(wanted) || serviceName.equals(wanted));
   }
 
-  /** Whether it was done to the object with this name or id, or involves it, as a mount does. */
+  /** Whether the request targeted the object with this name or id, or used it, as in a mount. */
   public boolean concerns(String wanted) {
     return !wanted.isEmpty()
         && (name.equals(wanted)

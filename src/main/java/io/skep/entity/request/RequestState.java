@@ -2,8 +2,8 @@ package io.skep.entity.request;
 
 import io.skep.entity.RecentKeys;
 
-/** The state of an entity of this package. */
+/** The state of a request entity: an idempotent {@link Request}, or a series of audit records. */
 public sealed interface RequestState permits Request, RequestState.Served {
-  /** The latest requests that were recorded here, by which one that is sent again is known. */
+  /** The keys of the latest audit records, for detecting a record that a node resends. */
   record Served(RecentKeys keys) implements RequestState {}
 }

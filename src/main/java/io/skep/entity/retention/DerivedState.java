@@ -14,16 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of the swarm's state that also depend on objects that are gone: how often tasks were
- * restarted, and which addresses and ports come next.
+ * The parts of the swarm's state that cannot be replayed once the events of removed objects are
+ * gone: how often tasks were restarted, and which addresses and ports are allocated next.
  *
  * @param removals the index of the event that removed a service or node, by its persistence id
  * @param services the addresses of services, by id
  * @param lastSubnet the end of the subnet that was allocated last
  * @param lastVxlan the VXLAN network identifier that was allocated last
  * @param lastPorts the port that was assigned last, by protocol
- * @param homes where slots have their volumes; null in events of earlier versions
- * @param clockOffset that of the clock by which the times of restarts are given
+ * @param homes the nodes on which slots have local volumes; null in events of earlier versions
+ * @param clockOffset the {@link io.skep.model.Meta#clockOffset} that the restart times refer to
  * @param volumes the records of local volumes; null in events of earlier versions
  */
 public record DerivedState(
@@ -37,7 +37,6 @@ public record DerivedState(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long clockOffset,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<VolumeRecord> volumes) {
-  /** Copies the lists and maps. */
   public DerivedState {
     restarts = List.copyOf(restarts);
     removals = Map.copyOf(removals);
@@ -59,7 +58,6 @@ public record DerivedState(
    */
   public record Restarts(
       ServiceId service, long slot, @Nullable NodeId node, long revision, List<Long> times) {
-    /** Copies the list. */
     public Restarts {
       times = List.copyOf(times);
     }
@@ -77,7 +75,6 @@ public record DerivedState(
       List<Long> vxlans,
       List<IpamPool> ipv6,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int hostMtu) {
-    /** Copies the lists. */
     public Network {
       subnets = List.copyOf(subnets);
       vxlans = List.copyOf(vxlans);
@@ -89,18 +86,16 @@ public record DerivedState(
    * An IPv4 subnet; addresses are numbers.
    *
    * @param last the address that was allocated last
-   * @param released when addresses were released that are still free, by address, in nanoseconds
-   *     since 1970
+   * @param released the release time of each address that is still free, in nanoseconds since 1970
    */
   public record Subnet(IpamPool pool, long last, List<Long> used, Map<String, Long> released) {
-    /** Copies the list and the map. */
     public Subnet {
       used = List.copyOf(used);
       released = Map.copyOf(released);
     }
   }
 
-  /** Returns how many numbers it consists of, each of some ten bytes. */
+  /** Estimates the serialized size, in units of one number (about ten bytes). */
   public long size() {
     return restarts.stream().mapToLong(each -> each.times().size() + 5L).sum()
         + networks.stream()

@@ -5,15 +5,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events up to an index are in the archive, and their copy has been read back. They leave the
- * log after this event; the next leader finishes that if the process ends meanwhile.
+ * The events up to an index were copied to the archive and read back. They are deleted from the log
+ * after this event; if the leader dies first, the next leader finishes the deletion.
  *
- * @param index the last of these events, and the new horizon
+ * @param index the last archived event, from which on the log's history is complete
  * @param time when that event was written
- * @param piece the name of the file with the events since the previous piece
+ * @param piece the name of the archive file with the newly archived events
  * @param owner the name under which the swarm has claimed the archive's directory
- * @param parts how many {@link StateRecorded} precede this event
- * @param signer the public key that has signed the piece; null before 0.5.0
+ * @param parts how many {@link StateRecorded} events precede this event
+ * @param signer the public key that verifies the file's signature; null before 0.5.0
  */
 public record HistoryArchived(
     long index,

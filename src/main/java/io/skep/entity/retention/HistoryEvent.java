@@ -1,11 +1,11 @@
 package io.skep.entity.retention;
 
-/** What the retention records. Each is its own command. */
+/** Events of history retention, which empties or archives old events. Each is its own command. */
 public sealed interface HistoryEvent permits HistoryRemoved, StateRecorded, HistoryArchived {
-  /** Returns the index of the event that it is about. */
+  /** Returns the log index up to which the history is emptied or archived. */
   long index();
 
-  /** Returns the id of its entity. Each piece of the archive has an entity of its own. */
+  /** Returns the id of the entity that stores this event; each archive file has its own. */
   default String entity() {
     return this instanceof HistoryRemoved ? HistoryRemoved.ID : Long.toString(index());
   }

@@ -3,16 +3,15 @@ package io.skep.entity.retention;
 import java.time.Instant;
 
 /**
- * The history before a horizon is incomplete from now on: the events of all objects that no longer
- * existed then lose their content. This is recorded before it happens, and finished by the next
- * leader if the process ends meanwhile.
+ * The history before a log index, the horizon, becomes incomplete: the events of all objects that
+ * no longer existed at that index are emptied. This event is stored first, so that the next leader
+ * can finish the work after a crash.
  *
- * @param index the horizon: the swarm's state is exact from this event on
- * @param time when this event was written
- * @param from the content of objects that were removed after this event is removed; for earlier
- *     ones, it was before
- * @param events how many events have lost their content, together with those of earlier horizons
- * @param derived the parts of the state at the horizon that no longer follow from the events left
+ * @param index the horizon; the swarm's state is exact from this event on
+ * @param time when the event at the horizon was written
+ * @param from only objects removed after this index are affected; earlier ones were handled before
+ * @param events how many events have been emptied in total, including earlier runs
+ * @param derived the parts of the state at the horizon that the remaining events do not yield
  */
 public record HistoryRemoved(long index, Instant time, long from, long events, DerivedState derived)
     implements HistoryEvent {

@@ -6,8 +6,8 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records each horizon of removed content once; its state is the newest event. Such a horizon never
- * moves back. The record of a piece of the archive may be repeated, and then the last one counts.
+ * The decider of history retention; its state is its newest event. A {@link HistoryRemoved} is
+ * stored only if it advances the index. Archive events may be repeated, and the last one applies.
  */
 public final class RetentionDecider implements Decider<HistoryEvent, HistoryEvent, HistoryEvent> {
   @Override

@@ -1,9 +1,9 @@
 package io.skep.entity.retention;
 
 /**
- * A part of the swarm's state after an event, which replaces the events up to there once they are
- * in the archive. All parts directly precede the {@link HistoryArchived} of their entity.
+ * One chunk of the swarm's serialized state at a log index. The state replaces the events up to
+ * that index once they are archived. All chunks directly precede their {@link HistoryArchived}.
  *
- * @param part in base64
+ * @param part the chunk, in base64
  */
 public record StateRecorded(long index, String part) implements HistoryEvent {}

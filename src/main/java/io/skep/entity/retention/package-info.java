@@ -1,4 +1,4 @@
-/** The retention, which removes the content of old events and records that it did. */
+/** The events with which history retention records that it empties or archives old events. */
 @NullMarked
 package io.skep.entity.retention;
 

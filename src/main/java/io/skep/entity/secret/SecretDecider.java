@@ -12,7 +12,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a secret. It applies {@link PayloadRules} and has its own types of events. */
+/** The decider of a secret: the {@link PayloadRules} shared with configs, with secret events. */
 public record SecretDecider(String id)
     implements Decider<PayloadCommand, SecretEvent, SealedPayload> {
   private PayloadRules<SecretEvent> rules() {

@@ -18,37 +18,40 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the spec that a user asks for with what automation has made of the service: its replicas
- * and the digest of its image. The spec of a service without automation stays as it is.
+ * Merges the spec that a user submits with the values that automation has set on the service: the
+ * autoscaled replicas and the tracked image digest. Without automation, the spec is used as is.
  */
 public final class AutomatedSpecs {
   private static final Placement ANYWHERE = new Placement(null, null, 0, null);
 
   private AutomatedSpecs() {}
 
-  /** Whether the spec asks for a schedule, for autoscaling or for image tracking. */
+  /** Whether the spec enables a schedule, autoscaling or image tracking. */
   public static boolean isAutomated(ServiceSpec spec) {
     return Schedule.isAsked(spec) || Autoscaling.isAsked(spec) || ImageTracking.isAsked(spec);
   }
 
-  /** Whether the service is autoscaled, and would be with this spec too. */
+  /** Whether the service is autoscaled both now and with the next spec. */
   public static boolean staysAutoscaled(Service service, ServiceSpec next) {
     return Autoscaling.isAsked(service.spec()) && Autoscaling.of(next).isPresent();
   }
 
-  /** Whether the update is a deploy, which cannot know the mark of a rebalance that goes well. */
+  /**
+   * Whether the update is a deploy to an unpaused service that has the rebalance label, which Skep
+   * sets itself and a stack file therefore does not contain.
+   */
   static boolean meetsRebalance(Service service, UpdateService update) {
     return update.source() == Source.DECLARED
         && !service.hasPaused()
         && service.spec().label(RebalanceLabel.LABEL).isPresent();
   }
 
-  /** Returns the spec with its replicas within the bounds of its autoscaling. */
+  /** Returns the spec with its replicas clamped to its autoscaling bounds. */
   public static ServiceSpec bounded(ServiceSpec spec) {
     return withReplicas(spec, spec.replicas().orElse(1L));
   }
 
-  /** Returns the spec that takes effect when the service returns to an earlier one. */
+  /** Returns the earlier spec as a rollback applies it: autoscaled replicas carry over. */
   public static ServiceSpec restored(Service service, ServiceSpec earlier) {
     return Autoscaling.isAsked(service.spec())
         ? withReplicas(earlier, service.spec().replicas().orElse(1L))
@@ -56,8 +59,8 @@ public final class AutomatedSpecs {
   }
 
   /**
-   * Returns the spec that takes effect when an update fails; null if there is none. A rebalance
-   * that fails takes back only itself, as the application was running well before it.
+   * Returns the spec to roll back to when an update fails; null if there is none. A failed
+   * rebalance reverts only the rebalance, because the application was running well before it.
    */
   public static @Nullable ServiceSpec fallback(Service service) {
     ServiceSpec previous = service.previousSpec();
@@ -67,7 +70,7 @@ public final class AutomatedSpecs {
     return previous == null ? null : restored(service, previous);
   }
 
-  /** Returns the spec that takes effect with an update; the present one if it asks for no other. */
+  /** Returns the spec that an update results in; the current one if it changes nothing. */
   public static ServiceSpec updated(Service service, UpdateService update) {
     return RestartLabel.inUpdate(service.spec(), merged(service, update));
   }
@@ -90,9 +93,9 @@ public final class AutomatedSpecs {
   }
 
   /**
-   * Returns the replicas that an update asks for; null if it leaves them to the autoscaler. A
-   * number that the client only repeats, from its last deploy or from the spec that it has read, is
-   * not asked for.
+   * Returns the replicas that an update requests; null if it leaves them to the autoscaler. A
+   * number that the client merely repeats, from its last deploy or from the spec that it read, is
+   * no request.
    */
   public static @Nullable Long askedReplicas(Service service, UpdateService update) {
     Long named = named(update.spec());
@@ -105,8 +108,8 @@ public final class AutomatedSpecs {
   }
 
   /**
-   * Returns a spec of the service with the replicas of its last deploy if it is autoscaled, so that
-   * deploying it leaves them to the autoscaler.
+   * Returns the spec with the replicas of the last deploy if it is autoscaled, so that deploying
+   * the result leaves the replicas to the autoscaler.
    */
   public static ServiceSpec asDeclared(Service service, ServiceSpec spec) {
     Replicated declared = new Replicated(service.automation().declaredReplicas());
@@ -115,7 +118,7 @@ public final class AutomatedSpecs {
         : spec;
   }
 
-  /** Returns what to remember of the replicas that an update names; null without autoscaling. */
+  /** Returns the user-declared replicas to store with an update; null without autoscaling. */
   static @Nullable Replicated declared(Service service, UpdateService update) {
     if (!Autoscaling.isAsked(update.spec())) {
       return null;
@@ -132,12 +135,12 @@ public final class AutomatedSpecs {
     return Autoscaling.isAsked(now) && now.withMode(next.mode()).equals(next);
   }
 
-  /** Whether the specs differ at most in the counter that {@code --force} raises for a job. */
+  /** Whether the specs of a scheduled job differ at most in the {@code --force} counter. */
   static boolean isForced(ServiceSpec now, ServiceSpec next) {
     return Schedule.isAsked(now) && unforced(now).equals(unforced(next));
   }
 
-  /** Returns the replicas that a spec names; null if it names none. */
+  /** Returns the replicas that the spec states explicitly; null if it states none. */
   public static @Nullable Long named(ServiceSpec spec) {
     ServiceMode mode = spec.mode();
     Replicated replicated = mode == null ? null : mode.replicated();
@@ -159,8 +162,8 @@ public final class AutomatedSpecs {
   }
 
   /**
-   * Leaves out what no stack file says: the mark of a rebalance, and the platforms of the image,
-   * which the Docker CLI adds only when it asks the registry.
+   * Returns the spec without the fields that no stack file contains: the rebalance label, and the
+   * image's platforms, which the Docker CLI adds only when it queries the registry.
    */
   static ServiceSpec comparable(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();

@@ -5,15 +5,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks an update that automation has made.
+ * Marks a service update that automation made.
  *
- * <p>A run or a scaling does not depend on the update before it if that is of the same kind: the
- * service is the same with and without that earlier event.
+ * <p>A RUN or SCALING event does not depend on a preceding event of the same kind: the service's
+ * state is the same with or without that earlier event.
  *
  * @param revision the revision that the update creates
- * @param since the first of the consecutive revisions of this kind that end with this one
- * @param version the oldest version of the service on which a client's update may still be based,
- *     if this is a run or a scaling
+ * @param since the first revision of the unbroken series of this kind that ends with this update
+ * @param version for RUN and SCALING, the oldest version (Docker's {@code Version.Index}) of the
+ *     service on which a client may still base an update
  * @param due the time at which a run became due; null for other kinds
  * @param from the replicas before a scaling; null for other kinds
  */
@@ -24,24 +24,23 @@ public record Automatic(
     long version,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant due,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long from) {
-  /** What automation has done. */
   public enum Kind {
-    /** It has started a run of a scheduled job. */
+    /** Started a run of a scheduled job. */
     RUN,
-    /** It has changed the number of replicas. */
+    /** Changed the number of replicas. */
     SCALING,
-    /** It has followed the tag of the image to a new digest. */
+    /** Followed the image's tag to a new digest. */
     IMAGE,
-    /** It has marked tasks that should move to other nodes. */
+    /** Marked tasks that should move to other nodes. */
     REBALANCE;
 
-    /** Whether this is a change of the application, which a rollback takes back. */
+    /** Whether the update changes the application itself, so that a rollback reverts it. */
     public boolean changesApplication() {
       return this == IMAGE;
     }
   }
 
-  /** Whether the update cannot conflict with that of a client who has seen this revision. */
+  /** Whether a client's update based on this older revision does not conflict with this one. */
   public boolean spares(long seen) {
     return seen < revision
         && switch (kind) {

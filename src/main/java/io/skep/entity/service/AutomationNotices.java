@@ -10,16 +10,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a user where a command to an automated service does not do what it would in Swarm. */
+/**
+ * Notices for users when a command to an autoscaled, scheduled or image-tracking service behaves
+ * differently than in Docker Swarm.
+ */
 public final class AutomationNotices {
   private AutomationNotices() {}
 
-  /** Returns the notices for the creation of a service. */
   public static List<String> of(ServiceSpec spec) {
     return outOfBounds(spec, AutomatedSpecs.named(spec)).stream().toList();
   }
 
-  /** Returns the notices for an update. */
   public static List<String> of(Service service, UpdateService update) {
     ServiceSpec next = AutomatedSpecs.updated(service, update);
     Long asked = AutomatedSpecs.askedReplicas(service, update);

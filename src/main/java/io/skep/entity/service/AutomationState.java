@@ -17,17 +17,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What automation has to remember about a service, so that no plan reads its history.
+ * The state that schedules, autoscaling, image tracking and rebalancing keep for a service, so that
+ * they never have to read its history.
  *
- * @param automatic the mark of the present revision; null if it has none
+ * @param automatic set if automation created the current revision; else null
  * @param servedUntil all runs that were due up to this time have begun; null without a schedule
- * @param declaredReplicas the replicas that a user has last asked for, be they within the bounds or
- *     not; null if the user named none, or without autoscaling
- * @param rebalanced whether it was rebalanced after the last change of its application
- * @param rolledBackDigests the digests of the last images that were taken back, the oldest first
- * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored for it. They keep
- *     their meaning as long as the service exists, so that a rollback restores it too.
- * @param startedRevision the revision that last started it after a stop; 0 if none has
+ * @param declaredReplicas the replicas that a user last requested, even if out of bounds; null if
+ *     the user specified none, or without autoscaling
+ * @param rebalanced whether the service was rebalanced since its application last changed
+ * @param rolledBackDigests the digests of the latest images that were rolled back, oldest first
+ * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored. They keep their
+ *     0.2.0 meaning as long as the service exists, so that a rollback restores that meaning too.
+ * @param startedRevision the revision that last started the service after a stop; 0 if none has
  */
 public record AutomationState(
     @Nullable Automatic automatic,
@@ -37,19 +38,17 @@ public record AutomationState(
     List<String> rolledBackDigests,
     List<String> olderSchedules,
     long startedRevision) {
-  /** That of a service without automation and rollbacks. */
   public static final AutomationState NONE =
       new AutomationState(null, null, null, false, List.of(), List.of(), 0);
 
   private static final int MOST_DIGESTS = 16;
 
-  /** Copies the lists. */
   public AutomationState {
     rolledBackDigests = List.copyOf(rolledBackDigests);
     olderSchedules = List.copyOf(olderSchedules);
   }
 
-  /** Returns the schedule of a spec of this service, with the meaning that it was written with. */
+  /** Parses the schedule of one of this service's specs, by the rules it was written under. */
   public Optional<Schedule> schedule(ServiceSpec spec) {
     return Schedule.of(spec)
         .map(read -> olderSchedules.contains(read.text()) ? read.byOlderRule() : read);
@@ -68,7 +67,7 @@ public record AutomationState(
         startedRevision);
   }
 
-  /** Notes the revision if it starts a stopped service. */
+  /** Records the revision if it starts a stopped service. */
   AutomationState noteStart(ServiceSpec before, ServiceSpec after, long revision) {
     return StoppedLabel.isOn(before) && !StoppedLabel.isOn(after)
         ? new AutomationState(
@@ -141,7 +140,10 @@ public record AutomationState(
             startedRevision);
   }
 
-  /** Each revision of a job is a run, which also serves the runs that were due by then. */
+  /**
+   * Returns the next {@code servedUntil}. Each revision of a scheduled job is a run, which also
+   * covers all runs that were due by then.
+   */
   private @Nullable Instant served(ServiceSpec spec, Meta meta) {
     if (!Schedule.isAsked(spec)) {
       return null;
@@ -151,7 +153,10 @@ public record AutomationState(
         : later(servedUntil, meta.time());
   }
 
-  /** Events of earlier releases do not say what was asked for: it is what a user has changed. */
+  /**
+   * Returns the declared replicas after an update. Events of earlier releases do not record them,
+   * so for those events a replica count that a user changed counts as declared.
+   */
   private @Nullable Long declared(ServiceSpec before, ServiceUpdated event, Meta meta) {
     Replicated declared = event.declared();
     if (declared != null) {

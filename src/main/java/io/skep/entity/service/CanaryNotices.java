@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells a user what an update waits for, since the Docker CLI's progress does not. */
+/** Notices that explain what a canary update waits for, which the Docker CLI does not show. */
 public final class CanaryNotices {
   private CanaryNotices() {}
 

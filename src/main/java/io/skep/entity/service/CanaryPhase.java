@@ -8,14 +8,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The canaries of a service's present update. Until they are promoted, the service's previous spec
- * is the stable one, and the revision of a task tells its part: up to {@code stable} it is an old
- * task, from {@code since} a canary, and in between the canary of a superseded update.
+ * The canary phase of a service's current update, in which a few new tasks run beside the old ones.
+ * Until promotion, the previous spec is the stable one, and a task's revision determines its role:
+ * up to {@code stable} an old task, from {@code since} a canary, in between a superseded canary.
  *
  * @param stable the last revision before any canaries
- * @param since the revision that brought the spec of the present canaries
+ * @param since the revision that introduced the spec of the current canaries
  * @param startedAt the time of that revision
- * @param promotedAt null while they wait
+ * @param promotedAt null until the canaries are promoted
  */
 public record CanaryPhase(
     long stable, long since, Instant startedAt, @Nullable Instant promotedAt) {
@@ -32,8 +32,8 @@ public record CanaryPhase(
   }
 
   /**
-   * Returns the stable spec after an update while canaries wait. A scaling is meant for the tasks
-   * that serve, so it takes effect at once and outlasts the canaries.
+   * Returns the stable spec after an update while canaries await promotion. A scaling is meant for
+   * the serving tasks, so it applies immediately and outlives the canaries.
    */
   static @Nullable ServiceSpec stableAfter(Service before, ServiceUpdated event) {
     ServiceSpec stable = before.previousSpec();
@@ -44,7 +44,7 @@ public record CanaryPhase(
         : stable;
   }
 
-  /** Returns the status of an update that is under way. */
+  /** Returns the status {@code updating} with this message. */
   public UpdateStatus status(String message) {
     return new UpdateStatus(UpdateState.UPDATING, startedAt, null, message);
   }

@@ -13,21 +13,18 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What an update means for the canaries of its service. */
+/** The effect of an update on its service's canaries, the new tasks that await promotion. */
 public enum CanaryStep {
-  /** Canaries try the new spec, and the one before it is the stable spec. */
+  /** Canaries start with the new spec, and the previous spec becomes the stable one. */
   START,
-  /** The canaries that wait go on, as the update leaves their tasks alone. */
+  /** The current canaries stay, because the update does not change their tasks. */
   KEEP,
-  /** Canaries of the new spec take the place of those that wait. */
+  /** Canaries of the new spec replace the current ones. */
   REPLACE,
-  /**
-   * The wait ends: the new spec asks for no canaries, is stopped, or has the tasks of the stable
-   * one.
-   */
+  /** The new spec has no canary policy, is stopped, or has the same tasks as the stable spec. */
   END;
 
-  /** Returns the step of an update to this spec; null if it has nothing to do with canaries. */
+  /** Returns the effect of an update to this spec; null if canaries are not involved. */
   public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
     boolean needed =
         CanaryPolicy.of(next).isPresent()

@@ -16,17 +16,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a service.
+ * The state of a service. Canaries are new tasks that run beside the old ones until promoted.
  *
- * @param previousSpec never that of a stopped service, so that a rollback stops nothing
+ * @param previousSpec the rollback target; never marked as stopped, so that a rollback stops
+ *     nothing
  * @param revision counts the changes of its spec, from 1; tasks contain the revision that they were
  *     created for
  * @param updatedAt when its revision or its update status last changed
- * @param removed whether it was removed
  * @param registryAuth the registry credentials for its image, null if none are needed
  * @param previousRegistryAuth the registry credentials of the previous spec
- * @param automation what automation remembers about it
- * @param canaries those of its present update; null if that has none
+ * @param automation the state of its schedule, autoscaling and image tracking
+ * @param canaries the canary phase of the current update; null if it has none
  */
 public record Service(
     ServiceSpec spec,
@@ -40,7 +40,6 @@ public record Service(
     @Nullable Sealed previousRegistryAuth,
     AutomationState automation,
     @Nullable CanaryPhase canaries) {
-  /** A service without canaries. */
   public Service(
       ServiceSpec spec,
       @Nullable ServiceSpec previousSpec,
@@ -71,7 +70,7 @@ public record Service(
     return Optional.ofNullable(canaries).filter(phase -> phase.promotedAt() == null);
   }
 
-  /** Whether only canaries may have the present spec. */
+  /** Whether the current spec is limited to canaries until they are promoted. */
   public boolean awaitsPromotion() {
     return waitingCanaries().isPresent();
   }
@@ -81,7 +80,7 @@ public record Service(
     return waitingCanaries().filter(phase -> taskRevision > phase.stable()).isPresent();
   }
 
-  /** Returns the service as it is for all tasks but canaries; this one if none wait. */
+  /** Returns the service as non-canary tasks see it; this one if no canaries await promotion. */
   public Service stable() {
     if (canaries == null || previousSpec == null || !awaitsPromotion()) {
       return this;
@@ -99,12 +98,12 @@ public record Service(
         automation);
   }
 
-  /** Returns its schedule; empty if it has none that can be read. */
+  /** Returns the cron schedule; empty if there is none or it cannot be parsed. */
   public Optional<Schedule> schedule() {
     return automation.schedule(spec);
   }
 
-  /** Returns the service with the note that Skep 0.2.0 has stored this schedule. */
+  /** Returns a copy that interprets this schedule as Skep 0.2.0 did, which stored it. */
   public Service withOlderSchedule(Schedule schedule) {
     return new Service(
         spec,
@@ -137,20 +136,20 @@ public record Service(
   /** Returns the rollback config during a rollback, else the update config; null if not set. */
   public @Nullable UpdateConfig rolloutConfig() {
     if (spec.rollbackConfig() == null && isTakenBack()) {
-      return spec.updateConfig(); // The way back must lose no more requests than the way there.
+      return spec.updateConfig(); // A rollback must not drop more requests than the update did.
     }
     return isIn(UpdateState.ROLLBACK_STARTED) || isIn(UpdateState.ROLLBACK_PAUSED)
         ? spec.rollbackConfig()
         : spec.updateConfig();
   }
 
-  /** Whether the present update or rollback has the order {@code start-first}. */
+  /** Whether the current update or rollback has the order {@code start-first}. */
   public boolean asksToStartFirst() {
     UpdateConfig config = rolloutConfig();
     return config != null && UpdateOrder.START_FIRST.is(config.order());
   }
 
-  /** Whether its labels rule out two tasks of a slot on its local volumes. */
+  /** Whether its labels forbid two tasks of a slot to use its local volumes at the same time. */
   public boolean hasOneWriter() {
     TaskSpec task = spec.taskTemplate();
     return task != null
@@ -159,15 +158,14 @@ public record Service(
         && !DataPolicy.shares(spec);
   }
 
-  /** Whether an update or rollback is paused. */
   public boolean hasPaused() {
     return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
   }
 
   /**
-   * Whether its present revision gets no tasks. That holds while it is stopped, and if it has got
-   * its spec back from a deployment and must not run for that: a job, or a service of Compose that
-   * had ended.
+   * Whether the current revision gets no tasks. That is so if the service is stopped or waits for
+   * its first scheduled run, and if a deployment's rollback restored a spec that must not run
+   * again: that of a job, or of a Compose service that had exited.
    */
   public boolean rests() {
     if (isStopped() || awaitsFirstDueRun()) {
@@ -178,12 +176,11 @@ public record Service(
         : hasMessage(UpdateStatus.HAD_COMPLETED) || hasMessage(UpdateStatus.HAD_FAILED);
   }
 
-  /** Whether a user has stopped it. */
   public boolean isStopped() {
     return StoppedLabel.isOn(spec);
   }
 
-  /** Whether it is a scheduled job that was just started, which is no reason for a run. */
+  /** Whether this is a scheduled job that was just started; starting does not trigger a run. */
   public boolean awaitsFirstDueRun() {
     return revision == automation.startedRevision() && Schedule.isAsked(spec);
   }
@@ -192,7 +189,6 @@ public record Service(
     return hasMessage(UpdateStatus.TAKEN_BACK);
   }
 
-  /** Whether its update status has this message. */
   public boolean hasMessage(String message) {
     return updateStatus != null && message.equals(updateStatus.message());
   }
@@ -201,7 +197,7 @@ public record Service(
     return isIn(UpdateState.ROLLBACK_COMPLETED);
   }
 
-  /** Whether a command of a client who has seen this revision overwrites nobody's change. */
+  /** Whether a command based on this revision would overwrite no other client's change. */
   boolean follows(long seen) {
     Automatic last = automation.automatic();
     return seen == revision || (last != null && last.spares(seen));

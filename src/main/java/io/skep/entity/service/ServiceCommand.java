@@ -7,35 +7,33 @@ import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to a service. Specs must be validated before. */
+/** Commands to a service. The caller must have validated the specs. */
 public sealed interface ServiceCommand {
   /**
    * Creates the service. The admission rules have checked that it does not conflict with other
    * objects.
    *
    * @param registryAuth the registry credentials for its image, null if none are needed
-   * @param rest the update status with which it {@link Service#rests}; null if it runs
+   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
    */
   record CreateService(ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus rest)
       implements ServiceCommand {
-    /** Creates a service that runs. */
     public CreateService(ServiceSpec spec, @Nullable Sealed registryAuth) {
       this(spec, registryAuth, null);
     }
 
-    /** Creates a service whose image needs no credentials. */
     public CreateService(ServiceSpec spec) {
       this(spec, null);
     }
   }
 
   /**
-   * Replaces the spec; for an automated service, with that of {@link AutomatedSpecs#updated}.
+   * Replaces the spec; for an automated service, with the result of {@link AutomatedSpecs#updated}.
    *
-   * @param spec may lack the number of replicas if it asks for autoscaling
+   * @param spec may omit the number of replicas if it enables autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
-   * @param registryAuth the registry credentials from now on; null removes the present ones
-   * @param rest the update status with which it {@link Service#rests}; null if it runs
+   * @param registryAuth the new registry credentials; null removes the current ones
+   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
    */
   record UpdateService(
       ServiceSpec spec,
@@ -44,26 +42,23 @@ public sealed interface ServiceCommand {
       Source source,
       @Nullable UpdateStatus rest)
       implements ServiceCommand {
-    /** Where the client has the spec from. */
+    /** How the client produced the spec. */
     public enum Source {
-      /** It has written all of it, as {@code docker stack deploy} does. */
+      /** The client wrote the whole spec, as {@code docker stack deploy} does. */
       DECLARED,
-      /** It has read the service's spec and changed it, as {@code docker service scale} does. */
+      /** The client read the current spec and changed it, as {@code docker service scale} does. */
       EDITED
     }
 
-    /** Replaces the spec with one that runs. */
     public UpdateService(
         ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth, Source source) {
       this(spec, expectedRevision, registryAuth, source, null);
     }
 
-    /** Replaces the spec with a declared one. */
     public UpdateService(ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth) {
       this(spec, expectedRevision, registryAuth, Source.DECLARED);
     }
 
-    /** Replaces the spec with one whose image needs no credentials. */
     public UpdateService(ServiceSpec spec, long expectedRevision) {
       this(spec, expectedRevision, null);
     }
@@ -74,7 +69,7 @@ public sealed interface ServiceCommand {
    *
    * @param expectedRevision the {@link Service#revision} that the change was planned for
    * @param version the index of the event that last changed the service's desired state
-   * @param reason why, in words for the cause of the event
+   * @param reason the text that is recorded as the cause of the event
    * @param due the time at which a run became due; null for other kinds
    */
   record ChangeAutomatically(
@@ -85,7 +80,6 @@ public sealed interface ServiceCommand {
       String reason,
       @Nullable Instant due)
       implements ServiceCommand {
-    /** A change that is not a run. */
     public ChangeAutomatically(
         Automatic.Kind kind, ServiceSpec spec, long expectedRevision, long version, String reason) {
       this(kind, spec, expectedRevision, version, reason, null);
@@ -95,18 +89,17 @@ public sealed interface ServiceCommand {
   /**
    * Rolls back to the previous spec at a user's request; the two specs are swapped.
    *
-   * @param keepsLogin whether the present registry credentials stay
+   * @param keepsLogin whether to keep the current registry credentials
    */
   record RollBackService(long expectedRevision, UpdateStatus status, boolean keepsLogin)
       implements ServiceCommand {
-    /** A rollback that also goes back to the previous credentials. */
     public RollBackService(long expectedRevision, UpdateStatus status) {
       this(expectedRevision, status, false);
     }
   }
 
   /**
-   * Rolls back to an earlier spec at a user's request; the present one becomes the previous one.
+   * Rolls back to an earlier spec at a user's request; the current one becomes the previous one.
    *
    * @param revision the earlier revision that had {@code spec}
    * @param registryAuth the registry credentials of that revision
@@ -123,11 +116,10 @@ public sealed interface ServiceCommand {
    * Rolls back to the previous spec because the update to {@code revision} failed; clears the
    * previous spec. For a rebalance, see {@link AutomatedSpecs#fallback}.
    *
-   * @param keepsLogin whether the present registry credentials stay
+   * @param keepsLogin whether to keep the current registry credentials
    */
   record FallBackService(long revision, UpdateStatus status, boolean keepsLogin)
       implements ServiceCommand {
-    /** A rollback that also goes back to the previous credentials. */
     public FallBackService(long revision, UpdateStatus status) {
       this(revision, status, false);
     }
@@ -136,7 +128,7 @@ public sealed interface ServiceCommand {
   /**
    * Promotes the canaries, unless an update after {@code revision} has replaced them.
    *
-   * @param message that of the update's status from now on
+   * @param message the new message of the update status
    * @param needless whether the update replaces no task, so that no canary has to run
    */
   record PromoteCanaries(long revision, String message, boolean needless)
@@ -153,9 +145,9 @@ public sealed interface ServiceCommand {
   /** Removes the service; its tasks are removed after it. */
   record RemoveService() implements ServiceCommand {}
 
-  /** Carries out another command, and gives the service these addresses. */
+  /** Executes another command, and gives the service these addresses. */
   record Addressed(ServiceCommand command, ServiceAddresses addresses) implements ServiceCommand {}
 
-  /** Carries out another command with plain updates, as formats before 3 know no others. */
+  /** Executes another command, but writes only update events that storage formats 1 and 2 have. */
   record Plain(ServiceCommand command) implements ServiceCommand {}
 }

@@ -231,7 +231,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Decision<ServiceEvent> setStatus(Service state, SetUpdateStatus command) {
-    // A promotion makes no revision, and may overtake a report of what the canaries wait for.
+    // A promotion creates no revision, so a late status about the waiting canaries must be dropped.
     boolean overtaken =
         state.canaries() != null
             && !state.awaitsPromotion()

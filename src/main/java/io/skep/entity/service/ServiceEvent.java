@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Events of a service. */
 public sealed interface ServiceEvent {
   /**
-   * The addresses that the service has from now on. Null if they stay as they are, and in events of
-   * early versions, for which the view derives them.
+   * The service's new addresses. Null if they are unchanged, and in events of early versions, for
+   * which the view derives them.
    */
   default @Nullable ServiceAddresses addresses() {
     return null;
@@ -22,9 +22,9 @@ public sealed interface ServiceEvent {
    * The service was created, with revision 1.
    *
    * @param registryAuth the registry credentials for its image, null if none are needed
-   * @param declared the replicas that the user has named for an autoscaled service; null for other
+   * @param declared the replicas that the user specified for an autoscaled service; null for other
    *     services, and in events of earlier releases
-   * @param rest the update status with which it {@link Service#rests}; null if it runs
+   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
    */
   record ServiceCreated(
       ServiceSpec spec,
@@ -33,7 +33,6 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UpdateStatus rest)
       implements ServiceEvent {
-    /** An event of a service that runs. */
     public ServiceCreated(
         ServiceSpec spec,
         @Nullable Sealed registryAuth,
@@ -42,30 +41,28 @@ public sealed interface ServiceEvent {
       this(spec, registryAuth, addresses, declared, null);
     }
 
-    /** An event of a service without autoscaling. */
     public ServiceCreated(
         ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable ServiceAddresses addresses) {
       this(spec, registryAuth, addresses, null);
     }
 
-    /** An event without registry credentials and addresses. */
     public ServiceCreated(ServiceSpec spec) {
       this(spec, null, null);
     }
   }
 
   /**
-   * The spec was replaced, and the update status is cleared. If this {@link #movesPrevious}, the
+   * The spec was replaced, and the update status is cleared. If {@link #movesPrevious} holds, the
    * old spec becomes the previous one, together with its credentials.
    *
    * @param registryAuth the registry credentials for the new image, null if none are needed
-   * @param automatic null for a user's update, and for all updates before format 3
-   * @param declared the replicas that a user has last named for an autoscaled service; null for
+   * @param automatic null for a user's update, and for all updates before storage format 3
+   * @param declared the replicas that a user last specified for an autoscaled service; null for
    *     other services, for automatic updates, and in events of earlier releases
-   * @param minor set if a user's update of an automated service is no change of the application;
+   * @param minor set if a user's update of an automated service does not change the application;
    *     null before format 3
-   * @param canaries null if the update has nothing to do with canaries, and before format 3
-   * @param rest the update status with which it {@link Service#rests}; null if it runs
+   * @param canaries null if the update does not involve canary tasks, and before format 3
+   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -77,18 +74,17 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CanaryStep canaries,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UpdateStatus rest)
       implements ServiceEvent {
-    /** The ways in which a user's update can leave the application as it is. */
+    /** The kinds of user update that leave the application unchanged. */
     public enum Minor {
-      /** It scales, stops or starts the service, runs the job or resumes a paused update. */
+      /** Scales, stops or starts the service, runs the job, or resumes a paused update. */
       OPERATION,
       /**
-       * It only notes other credentials or declared replicas. The revision, the update status and
-       * the time of the last update stay.
+       * Only records new credentials or declared replicas. The revision, the update status and the
+       * time of the last update are unchanged.
        */
       NOTE
     }
 
-    /** An update of a service that runs. */
     public ServiceUpdated(
         ServiceSpec spec,
         @Nullable Sealed registryAuth,
@@ -100,7 +96,6 @@ public sealed interface ServiceEvent {
       this(spec, registryAuth, addresses, automatic, declared, minor, canaries, null);
     }
 
-    /** An update without canaries. */
     public ServiceUpdated(
         ServiceSpec spec,
         @Nullable Sealed registryAuth,
@@ -111,23 +106,21 @@ public sealed interface ServiceEvent {
       this(spec, registryAuth, addresses, automatic, declared, minor, null);
     }
 
-    /** An update of a service without automation. */
     public ServiceUpdated(
         ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable ServiceAddresses addresses) {
       this(spec, registryAuth, addresses, null, null, null);
     }
 
-    /** An event without registry credentials and addresses. */
     public ServiceUpdated(ServiceSpec spec) {
       this(spec, null, null);
     }
 
-    /** Whether the next rollback returns to the spec before it; never to one of canaries alone. */
+    /** Whether the old spec becomes the rollback target; one that only canaries ran never does. */
     public boolean movesPrevious() {
       return changesApplication() && (canaries == null || canaries == CanaryStep.START);
     }
 
-    /** Whether the next rollback takes this update back. */
+    /** Whether the update changes the application, so that the next rollback reverts it. */
     public boolean changesApplication() {
       return minor == null && (automatic == null || automatic.kind().changesApplication());
     }
@@ -136,7 +129,7 @@ public sealed interface ServiceEvent {
   /**
    * The service was rolled back to an earlier spec.
    *
-   * @param previousSpec the spec for another rollback, null after that of a failed update
+   * @param previousSpec the target of a further rollback; null if a failed update caused this one
    * @param registryAuth the registry credentials of {@code spec}
    * @param previousRegistryAuth the registry credentials of {@code previousSpec}
    * @param toRevision the revision that the user has requested, null for the previous one
@@ -150,7 +143,6 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long toRevision,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses)
       implements ServiceEvent {
-    /** An event without addresses. */
     public ServiceRolledBack(
         ServiceSpec spec,
         @Nullable ServiceSpec previousSpec,
@@ -161,7 +153,6 @@ public sealed interface ServiceEvent {
       this(spec, previousSpec, status, registryAuth, previousRegistryAuth, toRevision, null);
     }
 
-    /** A rollback to the previous spec. */
     public ServiceRolledBack(
         ServiceSpec spec,
         @Nullable ServiceSpec previousSpec,
@@ -171,14 +162,13 @@ public sealed interface ServiceEvent {
       this(spec, previousSpec, status, registryAuth, previousRegistryAuth, null);
     }
 
-    /** A rollback to the previous spec, without registry credentials. */
     public ServiceRolledBack(
         ServiceSpec spec, @Nullable ServiceSpec previousSpec, UpdateStatus status) {
       this(spec, previousSpec, status, null, null, null);
     }
   }
 
-  /** The canaries were promoted, so the update goes on to replace the old tasks. From format 3. */
+  /** The canaries were promoted, so the update replaces the old tasks. Since storage format 3. */
   record CanariesPromoted(UpdateStatus status) implements ServiceEvent {}
 
   /** The update made progress, or ended. */

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** Reasons why a command to a service is refused. */
 public sealed interface ServiceRejection extends Rejection {
-  /** The name is in use. */
   record NameTaken(String name) implements ServiceRejection {
     @Override
     public Code code() {
@@ -20,7 +19,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** A service cannot be renamed. */
   record RenameUnsupported() implements ServiceRejection {
     @Override
     public Code code() {
@@ -33,7 +31,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** The mode of a service cannot be changed. */
   record ModeChangeUnsupported() implements ServiceRejection {
     @Override
     public Code code() {
@@ -59,7 +56,7 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** The service already has the revision of the rollback. */
+  /** The service is already at the revision that the rollback targets. */
   record AlreadyInForce(String id, long revision) implements ServiceRejection {
     @Override
     public Code code() {
@@ -85,7 +82,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** There is no previous spec to roll back to. */
   record NoPreviousSpec(String id) implements ServiceRejection {
     @Override
     public Code code() {
@@ -104,7 +100,6 @@ public sealed interface ServiceRejection extends Rejection {
    * @param kind secret or config
    */
   record ReferencesNotFound(EntityKind kind, List<String> names) implements ServiceRejection {
-    /** Copies the list. */
     public ReferencesNotFound {
       names = List.copyOf(names);
     }
@@ -141,7 +136,7 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** A service of another stack has the domain. */
+  /** A service of another stack already uses the domain. */
   record DomainTaken(String domain, String service) implements ServiceRejection {
     @Override
     public Code code() {

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the event for an update that is allowed, be it a user's or an automatic one. */
+/** Builds the event for an accepted service update, whether a user's or an automatic one. */
 final class ServiceUpdates {
   private ServiceUpdates() {}
 
   /**
-   * Returns the event of a user's update; empty if it leaves as it is a service that is automated
-   * or has canaries.
+   * Returns the event of a user's update; empty if the update changes nothing and the service is
+   * automated or has canaries awaiting promotion.
    */
   static Optional<ServiceUpdated> of(Service service, UpdateService update) {
     ServiceSpec now = service.spec();
@@ -31,8 +31,9 @@ final class ServiceUpdates {
             || AutomatedSpecs.meetsRebalance(service, update)
             || service.awaitsPromotion();
     if (automated && next.equals(now)) {
-      // An edit resumes a paused update, as in Swarm. A deploy is often repeated unattended.
-      // It also clears a finished rollback, which a waiting client would take for its own outcome.
+      // An edit resumes a paused update, as in Swarm; a deploy does not, because deploys are often
+      // repeated unattended. An edit also clears the status of a finished rollback, which a waiting
+      // client would mistake for its own outcome.
       boolean resumes =
           update.source() == Source.EDITED && (service.hasPaused() || service.hasRolledBack());
       if (!resumes && keepsCredentials(service, update) && !declaresAnew(service, declared)) {
@@ -70,8 +71,8 @@ final class ServiceUpdates {
   }
 
   /**
-   * Returns what can be written of an event while managers of earlier releases may read it. They
-   * take every update for a change of the application, so a note is left out if possible.
+   * Returns the event in a form that managers of earlier releases can read. They treat every update
+   * as a change of the application, so a {@link Minor#NOTE} is dropped where possible.
    */
   static Optional<ServiceUpdated> plain(Service service, ServiceUpdated event) {
     return event.minor() == Minor.NOTE
@@ -97,7 +98,7 @@ final class ServiceUpdates {
         && !Objects.equals(declared.replicas(), service.automation().declaredReplicas());
   }
 
-  /** Whether a deploy that repeats these replicas would keep the autoscaler's without the note. */
+  /** Whether a deploy repeating these replicas keeps the autoscaled count even if unrecorded. */
   private static boolean isDispensable(Service service, @Nullable Replicated declared) {
     return declared == null || declared.replicas() == null || !declaresAnew(service, declared);
   }

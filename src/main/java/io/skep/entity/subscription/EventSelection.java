@@ -17,7 +17,6 @@ public record EventSelection(
     @Nullable String principal,
     @Nullable List<String> types,
     boolean commands) {
-  /** Copies the list. */
   public EventSelection {
     types = Immutable.list(types);
   }

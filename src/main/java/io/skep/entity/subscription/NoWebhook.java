@@ -2,7 +2,7 @@ package io.skep.entity.subscription;
 
 import io.skep.model.Rejection;
 
-/** The command needs a webhook, and the subscription with this name has none. */
+/** Rejects a command that needs a webhook, because the named subscription has none. */
 public record NoWebhook(String name) implements Rejection {
   @Override
   public Code code() {

@@ -4,19 +4,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the delivery of events is.
+ * The delivery progress of an event subscription.
  *
- * @param cursor the index up to which the subscriber has all events, except for the undelivered
- * @param stopped why nothing is sent to the webhook any more; null if it is in use
+ * @param cursor the log index up to which the subscriber has all events, except the undelivered
+ * @param stopped why delivery to the webhook has stopped; null while it is active
  * @param undelivered at most {@link #MOST_UNDELIVERED}, in the order of the log
  * @param redelivering whether the undelivered events are to be sent again
  */
 public record Progress(
     long cursor, @Nullable String stopped, List<Undelivered> undelivered, boolean redelivering) {
-  /** How many events may be undelivered before nothing more is sent. */
+  /** How many events may be undelivered before delivery stops. */
   public static final int MOST_UNDELIVERED = 100;
 
-  /** Copies the list. */
   public Progress {
     undelivered = List.copyOf(undelivered);
   }

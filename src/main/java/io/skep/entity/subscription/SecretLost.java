@@ -2,7 +2,7 @@ package io.skep.entity.subscription;
 
 import io.skep.model.Rejection;
 
-/** The webhook of the subscription with this name cannot sign, as the key of its secret is gone. */
+/** The subscription's webhook requests cannot be signed, because the secret's key is gone. */
 public record SecretLost(String name) implements Rejection {
   @Override
   public Code code() {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a subscription.
+ * The state of a subscription to the swarm's events.
  *
- * @param secret signs what is sent to the webhook; encrypted with a key of its own
+ * @param secret signs the webhook requests; encrypted with a key of its own
  * @param removed whether it was removed, and the key of the secret destroyed
  */
 public record Subscription(
@@ -25,7 +25,7 @@ public record Subscription(
     return spec.name();
   }
 
-  /** Returns why nothing can be sent, if there is a secret that cannot be decrypted. */
+  /** Returns a rejection if there is a signing secret that can no longer be decrypted. */
   public Optional<SecretLost> lostSecret(SubscriptionId id, Decrypter keys) {
     return secret != null
             && keys.payload(EntityKind.SUBSCRIPTION.persistenceId(id.value()), secret).isEmpty()

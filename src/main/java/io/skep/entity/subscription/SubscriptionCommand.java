@@ -4,32 +4,30 @@ import io.skep.model.SealedBytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to a subscription. */
+/** Commands to a subscription to the swarm's events. An index is a position in the event log. */
 public sealed interface SubscriptionCommand {
   /** Creates the subscription. The admission rules have checked that its name is free. */
   record CreateSubscription(SubscriptionSpec spec, long after, @Nullable SealedBytes secret)
       implements SubscriptionCommand {}
 
   /**
-   * The subscriber has all events up to this index; a lower one than before has no effect.
+   * Confirms receipt of all events up to this index; a lower one than before has no effect.
    *
-   * @param atOnce whether this, and all that was acknowledged before, must be stored before the
-   *     answer. Otherwise it is stored together with later ones
+   * @param atOnce whether this and all earlier acknowledgements must be stored before the reply;
+   *     otherwise it is batched with later ones
    */
   record Acknowledge(long index, boolean atOnce) implements SubscriptionCommand {}
 
-  /** Adds an event to the undelivered ones, or stops the delivery if these are too many. */
+  /** Marks an event as undelivered, or stops the delivery if too many are undelivered. */
   record GiveUp(long index, String reason) implements SubscriptionCommand {}
 
-  /** Stops the delivery to the webhook. */
   record StopDelivery(String reason) implements SubscriptionCommand {}
 
-  /** Sends the undelivered events again, and then goes on with the others. */
+  /** Resends the undelivered events, then resumes normal delivery. */
   record Redeliver() implements SubscriptionCommand {}
 
-  /** The undelivered events were sent again; the webhook took those with these indexes. */
+  /** Records that a redelivery has ended; the webhook accepted the events with these indexes. */
   record FinishRedelivery(List<Long> delivered) implements SubscriptionCommand {}
 
-  /** Removes the subscription. */
   record RemoveSubscription() implements SubscriptionCommand {}
 }

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a subscription. Its cursor never moves back. */
+/**
+ * The decider of an event subscription. The cursor, the last log index handled, never decreases.
+ */
 public record SubscriptionDecider(String id)
     implements Decider<SubscriptionCommand, SubscriptionEvent, Subscription> {
   @Override

@@ -9,8 +9,8 @@ public sealed interface SubscriptionEvent {
   /**
    * The subscription was created.
    *
-   * @param after the index of the event after which it begins
-   * @param secret signs what is sent to the webhook; null without one
+   * @param after delivery begins after this log index
+   * @param secret signs the webhook requests; null if there is no webhook
    */
   record SubscriptionCreated(SubscriptionSpec spec, long after, @Nullable SealedBytes secret)
       implements SubscriptionEvent {}
@@ -18,18 +18,17 @@ public sealed interface SubscriptionEvent {
   /** The subscriber has all events up to this index. */
   record EventsAcknowledged(long index) implements SubscriptionEvent {}
 
-  /** The webhook did not take this event in time; the next ones are sent. */
+  /** The webhook did not accept this event in time; delivery continues with the next one. */
   record DeliveryFailed(long index, String reason) implements SubscriptionEvent {}
 
   /** Nothing is sent to the webhook until a user asks for a redelivery. */
   record DeliveryStopped(String reason) implements SubscriptionEvent {}
 
-  /** A user asked to send the undelivered events again, and then to go on. */
+  /** A user asked to resend the undelivered events and then resume delivery. */
   record RedeliveryStarted() implements SubscriptionEvent {}
 
-  /** The undelivered events were sent again; the webhook took those with these indexes. */
+  /** The undelivered events were resent; the webhook accepted those with these indexes. */
   record RedeliveryFinished(List<Long> delivered) implements SubscriptionEvent {
-    /** Copies the list. */
     public RedeliveryFinished {
       delivered = List.copyOf(delivered);
     }

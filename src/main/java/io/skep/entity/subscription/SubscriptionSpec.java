@@ -3,7 +3,7 @@ package io.skep.entity.subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user has asked for. It never changes.
+ * The immutable definition of a subscription to the swarm's events.
  *
  * @param webhook null if the subscriber reads the events itself
  */
@@ -12,7 +12,7 @@ public record SubscriptionSpec(String name, EventSelection events, @Nullable Web
    * Where the leader sends the events.
    *
    * @param url http or https
-   * @param retrySeconds how long an event is sent again before it counts as undelivered, from 1
+   * @param retrySeconds how long an event is retried before it counts as undelivered; at least 1
    */
   public record Webhook(String url, long retrySeconds) {}
 }

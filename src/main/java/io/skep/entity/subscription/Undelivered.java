@@ -3,10 +3,10 @@ package io.skep.entity.subscription;
 import java.time.Instant;
 
 /**
- * An event that the webhook did not take.
+ * An event that a subscription's webhook did not accept.
  *
- * @param index of the event
- * @param since when its delivery was given up
+ * @param index the event's index in the log
+ * @param since when the retries ended
  * @param reason why the last attempt failed
  */
 public record Undelivered(long index, Instant since, String reason) {}

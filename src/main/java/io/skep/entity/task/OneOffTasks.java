@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what the task of {@code skep run} was asked, and how it has ended. */
+/** Reads the command and the exit code of a one-off task, which {@code skep run} creates. */
 public final class OneOffTasks {
   private OneOffTasks() {}
 
-  /** Returns the command that the client has asked for. */
+  /** Returns the container's arguments if it has any, else its command. */
   public static List<String> command(TaskCreated task) {
     return Optional.ofNullable(task.spec().containerSpec())
         .map(it -> it.args() == null ? it.command() : it.args())

@@ -54,17 +54,16 @@ public record Task(
     return stateOf(status);
   }
 
-  /** Returns how the task has ended. */
   public TaskOutcome outcome() {
     return TaskOutcome.of(status);
   }
 
-  /** Whether the task should run. One that has ended does until the orchestrator has seen that. */
+  /** Whether the task should run; still true for an ended task until the orchestrator reacts. */
   public boolean isWanted() {
     return desired.isWanted();
   }
 
-  /** Whether the task runs or may still run: it is wanted, and has not ended. */
+  /** Whether the task runs or may still run: it should run, and has not ended. */
   public boolean isRunnable() {
     return isWanted() && !state().isTerminal();
   }
@@ -77,7 +76,7 @@ public record Task(
         || status.hasStartedContainer();
   }
 
-  /** Whether the task is wanted and in state running, even if it is about to fail. */
+  /** Whether the task should run and is in state running, even if it is about to fail. */
   public boolean isRunning() {
     return isWanted() && state() == TaskState.RUNNING;
   }
@@ -87,12 +86,12 @@ public record Task(
     return isWanted() && status.runsWell();
   }
 
-  /** Whether the scheduler has found no node for it, not even once its predecessor has stopped. */
+  /** Whether the scheduler found no node for it, even assuming that its predecessor stops. */
   public boolean lacksNode() {
     return isWanted() && state() == TaskState.PENDING && status.err() != null && !needsRoom();
   }
 
-  /** Whether it gets its node as soon as the previous task of its slot has stopped. */
+  /** Whether it gets a node as soon as the previous task of its slot has stopped. */
   public boolean needsRoom() {
     return TaskStatus.NEEDS_ROOM.equals(status.err());
   }
@@ -109,15 +108,15 @@ public record Task(
         : outcome().isError();
   }
 
-  /** Whether it has completed, and its restart policy makes that one of many runs. */
+  /** Whether it has completed, and its restart policy runs it again periodically. */
   public boolean isPeriodicRun() {
     return outcome() == TaskOutcome.COMPLETED && RestartPolicy.of(spec).isPeriodic();
   }
 
   /**
    * Whether its replacement counts as a restart attempt, and waits for the restart delay. Releases
-   * up to 0.3.0 counted an orphaned task and stored it with its last message; their logs keep that
-   * meaning.
+   * up to 0.3.0 counted an orphaned task and left its last status message in place, so such tasks
+   * in their logs still count.
    */
   public boolean countsAsAttempt() {
     return switch (outcome()) {
@@ -127,20 +126,17 @@ public record Task(
     };
   }
 
-  /**
-   * Whether an update created the task: it had to wait for its start, but does not replace an ended
-   * task.
-   */
+  /** Whether a rolling update created the task: it has a start time but replaces no ended task. */
   public boolean isMadeByUpdate() {
     return replaces == null && notBefore != null;
   }
 
-  /** Returns the addresses that no other may use now: those of the task until it has ended. */
+  /** Returns the addresses that the task occupies; none once it has ended. */
   public List<AllocatedAddress> heldAddresses() {
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;
   }
 
-  /** Whether its container is still to be created. With cluster volumes, that is at its start. */
+  /** Whether its container is yet to be created; with cluster volumes that happens at start. */
   public boolean lacksContainer() {
     return TaskState.READY.isAfter(state())
         || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.namesContainer());
@@ -215,7 +211,7 @@ public record Task(
     return state == null ? TaskState.NEW : state;
   }
 
-  /** The name of its slot, such as {@code db.1}; that of the service if it has no number. */
+  /** The name of its slot, such as {@code db.1}; the service's name if the slot has no number. */
   public String slotName() {
     return slot > 0 ? serviceName + "." + slot : serviceName;
   }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands to a task. */
 public sealed interface TaskCommand {
-  /** Creates the task. */
   record CreateTask(TaskEvent.TaskCreated task) implements TaskCommand {}
 
   /**
@@ -21,7 +20,7 @@ public sealed interface TaskCommand {
    * @param status the new status, with state ASSIGNED
    * @param round null if no scheduling round is known
    * @param addresses its addresses in overlay networks; null if it is in none
-   * @param leftBehind the volumes of its slot that are on other nodes
+   * @param leftBehind the local volumes of its slot that stay on other nodes
    * @param volumes its cluster volumes
    */
   record AssignTask(
@@ -33,12 +32,10 @@ public sealed interface TaskCommand {
       List<LeftData> leftBehind,
       List<TaskVolume> volumes)
       implements TaskCommand {
-    /** An assignment outside of a scheduling round. */
     public AssignTask(NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
       this(nodeId, status, resources, null, null, List.of(), List.of());
     }
 
-    /** Returns the same assignment with these addresses. */
     public AssignTask with(List<AllocatedAddress> given) {
       return new AssignTask(nodeId, status, resources, round, given, leftBehind, volumes);
     }
@@ -59,6 +56,5 @@ public sealed interface TaskCommand {
   /** Sets the desired state, which can only move forward. */
   record DesireTaskState(TaskState desired) implements TaskCommand {}
 
-  /** Removes the task. */
   record RemoveTask() implements TaskCommand {}
 }

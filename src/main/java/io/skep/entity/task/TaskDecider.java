@@ -87,12 +87,16 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (!from.equals(node)) {
       return Decision.refuse(new OnAnotherNode(id, node, from));
     }
-    // The node's report of the stop has the same state, and would erase why the leader ended it.
+    // Ignores reports after the leader ended the task for a lost volume: the node's report of the
+    // stop has the same state, and would overwrite the reason.
     boolean isFinal = state.outcome() == TaskOutcome.VOLUME_LOST;
     return changeStatus(state, isFinal ? List.of() : untilEnded(state.state(), statuses));
   }
 
-  /** A task ends once. A node that could not store the end may see another one after a restart. */
+  /**
+   * Drops statuses that would change a terminal state, because a node that failed to persist a
+   * task's end may observe a different one after a restart.
+   */
   private static List<TaskStatus> untilEnded(TaskState before, List<TaskStatus> statuses) {
     List<TaskStatus> taken = new ArrayList<>();
     TaskState reached = before;

@@ -44,7 +44,6 @@ public sealed interface TaskEvent {
       @Nullable Instant notBefore,
       @Nullable TaskId replaces)
       implements TaskEvent {
-    /** Copies the labels. */
     public TaskCreated {
       serviceLabels = Immutable.sortedOrEmpty(serviceLabels);
     }
@@ -55,7 +54,8 @@ public sealed interface TaskEvent {
    *
    * @param round the scheduling round; null in events of early versions
    * @param addresses its addresses in overlay networks; null if it is in none
-   * @param leftBehind the volumes of its slot that are on other nodes; null if there are none
+   * @param leftBehind the local volumes of its slot that stay on other nodes; null if there are
+   *     none
    * @param volumes its cluster volumes; null if it mounts none
    */
   record TaskAssigned(
@@ -67,13 +67,11 @@ public sealed interface TaskEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<LeftData> leftBehind,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<TaskVolume> volumes)
       implements TaskEvent {
-    /** An assignment without a known scheduling round. */
     public TaskAssigned(
         NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
       this(nodeId, status, resources, null, null, null, null);
     }
 
-    /** Copies the lists. */
     public TaskAssigned {
       resources = Immutable.list(resources);
       addresses = Immutable.list(addresses);

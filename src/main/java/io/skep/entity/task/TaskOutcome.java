@@ -5,8 +5,8 @@ import io.skep.model.spec.TaskStatus;
 import java.util.Objects;
 
 /**
- * How a task has ended. It is derived from the stored state and message, which nothing else
- * interprets. Switch over it without a default, so that a new outcome has to be decided everywhere.
+ * How a task has ended. This is the only code that derives it from the stored state and message.
+ * Switch over it without a default, so that the compiler flags every use when an outcome is added.
  */
 public enum TaskOutcome {
   NOT_ENDED,
@@ -20,7 +20,7 @@ public enum TaskOutcome {
   EVICTED,
   /** Its container was stopped from outside: by hand, or together with its engine or host. */
   INTERRUPTED,
-  /** The leader took it from a sick node before it had started. */
+  /** The leader took it, before it started, from a node with a problem such as a full disk. */
   WITHDRAWN,
   /** The leader ended it because its cluster volume was removed or is needed elsewhere. */
   VOLUME_LOST,
@@ -29,7 +29,6 @@ public enum TaskOutcome {
   /** Its node stopped it on request. */
   STOPPED;
 
-  /** Returns the outcome of a task with this status. */
   public static TaskOutcome of(TaskStatus status) {
     String message = status.message();
     boolean interrupted = TaskStatus.INTERRUPTED.equals(message);
@@ -54,7 +53,7 @@ public enum TaskOutcome {
     };
   }
 
-  /** Whether its container has ended abnormally, so that its last output may tell why. */
+  /** Whether its container ended abnormally, so that its last log output may show why. */
   public boolean hasLastOutput() {
     return switch (this) {
       case CRASHED, INTERRUPTED -> true;

@@ -20,7 +20,7 @@ public sealed interface TaskRejection extends Rejection {
     }
   }
 
-  /** The task cannot be assigned, as it has ended or should stop. */
+  /** The task cannot be assigned, because it has ended or should stop. */
   record NotAssignable(String id, String state) implements TaskRejection {
     @Override
     public Code code() {
@@ -35,7 +35,7 @@ public sealed interface TaskRejection extends Rejection {
 
   /** A network of the task has no address left for it. */
   record NoAddressLeft(String network, String subnets) implements TaskRejection {
-    /** How the message begins, which a pending task shows as its error. */
+    /** The start of the message, which a pending task shows as its error. */
     public static final String BEGINNING = "no address left in ";
 
     @Override

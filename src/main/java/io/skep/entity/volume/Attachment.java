@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A volume on one node, from the moment that it may be attached there.
+ * The attachment of a cluster (CSI) volume to one node, from the moment it may be attached there.
  *
- * @param epoch tells it from earlier and later attachments of the volume
- * @param since when its phase began
- * @param context what the driver has answered when it attached the volume
- * @param presumed whether it only stands for one of which the log may have lost the events
+ * @param epoch distinguishes it from earlier and later attachments of the volume
+ * @param since when the current phase began
+ * @param context the publish context that the driver returned on attaching
+ * @param grants the tasks on this node that may use the volume
+ * @param presumed whether it is only assumed to exist, because the log may have lost events
  */
 public record Attachment(
     Host host,
@@ -25,34 +26,33 @@ public record Attachment(
     boolean presumed) {
 
   /**
-   * A node, with what must be known of it after its removal.
+   * A node, with the details that are still needed after its removal.
    *
-   * @param driverId the driver's name for it
+   * @param driverId the driver's id for the node
    */
   public record Host(NodeId node, String hostname, String driverId) {
-    /** Whether both are one machine, which gets another id each time that it joins a swarm. */
+    /** Whether both are the same machine, which gets a new node id each time it joins a swarm. */
     public boolean sameMachine(Host other) {
       return node.equals(other.node)
           || (hostname.equals(other.hostname) && driverId.equals(other.driverId));
     }
   }
 
-  /** How far it has come. Phases only move forward. */
+  /** The phases of an attachment, which only move forward. */
   public enum Phase {
-    /** The driver may or may not have attached it. */
+    /** The driver may or may not have attached the volume. */
     ATTACHING,
     ATTACHED,
     MOUNTED,
-    /** No task needs it there, but containers may still use it. */
+    /** No task on the node needs the volume, but containers may still use it. */
     UNMOUNTING,
     DETACHING,
-    /** As {@link #DETACHING}, but the node has not confirmed that it is unmounted. */
+    /** Like {@link #DETACHING}, but the node has not confirmed the unmount. */
     FENCING,
-    /** It is detached, and the node must remove a dead mount when it returns. */
+    /** Detached; the node must remove a stale mount when it returns. */
     LEFT_OVER
   }
 
-  /** Copies the collections. */
   public Attachment {
     context = Immutable.sortedOrEmpty(context);
     grants = List.copyOf(grants);
@@ -62,7 +62,7 @@ public record Attachment(
     return host.node();
   }
 
-  /** Whether more tasks of its node can use it. */
+  /** Whether more tasks on the node can use this attachment. */
   public boolean takesTasks() {
     return phase.compareTo(Phase.MOUNTED) <= 0;
   }

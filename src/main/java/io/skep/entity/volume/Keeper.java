@@ -3,14 +3,13 @@ package io.skep.entity.volume;
 import java.util.Optional;
 
 /**
- * A slot that has had this volume of a group, and gets it again.
+ * A service slot that picked a cluster volume from a volume group, and gets the same one again.
  *
- * @param service its name, which outlasts a removal of the service
- * @param slot its number, or the id of the node for a global service
- * @param target where it has mounted the volume
+ * @param service the service's name, because names survive re-creating the service
+ * @param slot the slot's number, or the id of the node for a global service
+ * @param target the mount path in the container
  */
 public record Keeper(String service, String slot, String target) {
-  /** Whether both are of one slot. */
   public boolean sameSlot(Keeper other) {
     return service.equals(other.service) && slot.equals(other.slot);
   }

@@ -12,12 +12,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a cluster volume.
+ * The state of a cluster (CSI) volume.
  *
- * @param info null until the driver has created it
- * @param detaches whether its driver can cut a node off from it
- * @param suspended whether no driver may be called for it, since the swarm was restored
+ * @param info null until the driver has created the volume
+ * @param detaches whether the driver can cut off a node's access by detaching
+ * @param suspended whether driver calls are blocked because the swarm was restored
  * @param epochs how many attachments it has had
+ * @param keepers the slots that picked this volume from its group, and get it again
+ * @param faults the driver calls that are currently failing
  */
 public record Volume(
     VolumeSpec spec,
@@ -32,17 +34,16 @@ public record Volume(
     Instant createdAt,
     Instant updatedAt) {
 
-  /** How near it is to its end. */
+  /** The stages of removal. */
   public enum Stage {
     PRESENT,
-    /** The driver is asked to destroy its data. */
+    /** The driver is being asked to destroy the data. */
     DELETING,
-    /** It was removed by force, and only waits to leave its nodes. Its data stays. */
+    /** Removed by force, and waiting to be detached from its nodes. The data is retained. */
     FORGOTTEN,
     REMOVED
   }
 
-  /** Copies the lists. */
   public Volume {
     attachments = List.copyOf(attachments);
     keepers = List.copyOf(keepers);
@@ -61,7 +62,7 @@ public record Volume(
     return spec.clusterVolumeSpec().availability();
   }
 
-  /** Whether it has its name, and is shown by Docker's API. */
+  /** Whether the volume still occupies its name and is shown by Docker's API. */
   public boolean listed() {
     return stage == Stage.PRESENT || stage == Stage.DELETING;
   }
@@ -75,7 +76,7 @@ public record Volume(
     return attachments.stream().filter(Attachment::counts).toList();
   }
 
-  /** Returns the step that fails on a node, or for null that of the volume itself. */
+  /** Returns the failing driver call for a node or, given null, for the volume itself. */
   public Optional<VolumeFault> faultOn(@Nullable NodeId node) {
     return faults.stream().filter(each -> Objects.equals(each.node(), node)).findFirst();
   }
@@ -85,7 +86,7 @@ public record Volume(
     return info != null && stage == Stage.PRESENT && !suspended && !availability().equals("drain");
   }
 
-  /** Returns why no new task may be assigned with it, to follow its name in a sentence. */
+  /** Returns why no new task can use the volume, as a phrase to follow its name. */
   public Optional<String> whyUnavailable() {
     if (stage != Stage.PRESENT) {
       return Optional.of("is being removed");
@@ -102,7 +103,7 @@ public record Volume(
         : Optional.of("has availability " + availability());
   }
 
-  /** Whether one driver has given both the same id. */
+  /** Whether both refer to the same storage: the same volume id of the same driver. */
   public boolean hasDataOf(Volume other) {
     return info != null
         && other.info != null
@@ -110,7 +111,7 @@ public record Volume(
         && CsiInfo.sameDriver(spec.driver(), other.spec.driver());
   }
 
-  /** Returns the attachment that keeps one more task on this node from using the volume. */
+  /** Returns the attachment that prevents another task on this host from using the volume. */
   public Optional<Attachment> inTheWay(Attachment.Host host, boolean writes) {
     return attachments.stream()
         .filter(

@@ -5,48 +5,48 @@ import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 
 /**
- * Commands to a cluster volume. One with an epoch concerns that attachment only, so a late one has
- * no effect.
+ * Commands to a cluster (CSI) volume. An epoch identifies one attachment to a node, so that a
+ * delayed command has no effect on a later attachment.
  */
 public sealed interface VolumeCommand {
 
-  /** Creates the volume; its spec must be validated before. */
+  /** Creates the volume; the caller must have validated the spec. */
   record CreateVolume(VolumeSpec spec) implements VolumeCommand {}
 
   /**
    * Sets the availability.
    *
-   * @param version the one that the client has read; the admission rules check it
+   * @param version the version that the client has read; the admission rules check it
    */
   record UpdateVolume(String availability, long version) implements VolumeCommand {}
 
   /**
    * Removes the volume.
    *
-   * @param force whether to keep its data, and not to wait until it is unused
+   * @param force whether to remove it even while in use; its data is then retained
    */
   record RemoveVolume(boolean force) implements VolumeCommand {}
 
   /** Lets a task use the volume, if its access mode allows that. */
   record GrantVolume(VolumeEvent.VolumeGranted granted) implements VolumeCommand {}
 
-  /** Begins to take the volume from a node. */
+  /** Begins to unmount and detach the volume from a node. */
   record VacateVolume(NodeId node, long epoch) implements VolumeCommand {}
 
-  /** Takes the volume from a node that cannot confirm that. */
+  /** Detaches the volume from a node without waiting for the node to confirm the unmount. */
   record ReleaseVolume(long epoch, VolumeEvent.VolumeReleased released) implements VolumeCommand {}
 
-  /** Gives up the dead mount of a node that was removed. */
+  /** Drops the record of a stale mount on a node that was removed. */
   record ForgetNode(NodeId node) implements VolumeCommand {}
 
-  /** Stops all calls of the driver, after a restore. */
+  /** Blocks all driver calls, after a restore. */
   record SuspendVolume() implements VolumeCommand {}
 
-  /** Takes the volume from nodes that lost events may have given it to. */
+  /** Unmounts and detaches the volume from nodes to which lost events may have attached it. */
   record DoubtVolume(List<Attachment.Host> suspects) implements VolumeCommand {}
 
   /**
-   * Records what has come of a step.
+   * Records the outcome of a driver call.
    *
    * @param epoch 0 for the creation and the deletion
    */

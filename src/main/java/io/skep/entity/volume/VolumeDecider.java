@@ -17,8 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a cluster volume. It alone keeps the access mode: no node is told to attach or
- * mount the volume without a grant, and a grant ends only when its task cannot write any more.
+ * The decider of a cluster (CSI) volume, and the only enforcer of its access mode. No node attaches
+ * or mounts the volume without a grant, a task's right to use it, and a grant ends only when its
+ * task can no longer write. An epoch identifies one attachment to a node.
  */
 public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeEvent, Volume> {
 
@@ -109,7 +110,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     return acceptIf(!others.isEmpty(), new VolumeEvent.VolumeDoubted(others));
   }
 
-  /** Whether the outcome is that of a step which is still due, and tells something new. */
+  /** Whether the outcome belongs to a driver call that is still expected, and is no duplicate. */
   private static boolean isNews(Volume state, long epoch, VolumeEvent outcome) {
     return switch (outcome) {
       case VolumeEvent.VolumeProvisioned _ -> isDue(state, VolumeStep.CREATE, null, epoch);
@@ -152,7 +153,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     };
   }
 
-  /** A volume that was removed by force is gone once it has left its last node. */
+  /** Appends VolumeRemoved if the decision ends the last attachment of a force-removed volume. */
   private static Decision<VolumeEvent> withEnd(Volume state, Decision<VolumeEvent> decision) {
     if (decision instanceof Decision.Accepted<VolumeEvent>(List<VolumeEvent> events)
         && events.size() == 1) {

@@ -10,25 +10,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a cluster volume. */
+/** Events of a cluster (CSI) volume. */
 public sealed interface VolumeEvent {
-  /** A user has asked for the volume. */
+  /** A user requested the volume. */
   record VolumeCreated(VolumeSpec spec) implements VolumeEvent {}
 
   /**
-   * The driver has created it.
+   * The driver created the volume.
    *
-   * @param detaches whether the driver can cut a node off from it
+   * @param detaches whether the driver can cut off a node's access by detaching
    */
   record VolumeProvisioned(VolumeInfo info, boolean detaches) implements VolumeEvent {}
 
-  /** A user has set its availability, which also ends a suspension. */
+  /** A user set the availability, which also ends a suspension. */
   record VolumeUpdated(String availability) implements VolumeEvent {}
 
   /**
-   * A task may use it. The first such task of a node begins an attachment.
+   * A task may use the volume. The first such task on a node begins an attachment.
    *
-   * @param keeper the task's slot, if it has taken the volume from a group
+   * @param keeper the task's slot if it picked the volume from a group, so that it gets it again
    */
   record VolumeGranted(
       Attachment.Host host,
@@ -36,46 +36,44 @@ public sealed interface VolumeEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Keeper keeper)
       implements VolumeEvent {}
 
-  /** The driver has attached it to the node. */
+  /** The driver attached the volume to the node, and returned this publish context. */
   record VolumeAttached(NodeId node, Map<String, String> context) implements VolumeEvent {
-    /** Copies the map. */
     public VolumeAttached {
       context = Immutable.sortedOrEmpty(context);
     }
   }
 
-  /** The driver has mounted it on the node. */
+  /** The driver mounted the volume on the node. */
   record VolumeMounted(NodeId node) implements VolumeEvent {}
 
-  /** The node has confirmed that these tasks use it no more; others there still do. */
+  /** The node confirmed that these tasks no longer use the volume; other tasks there still do. */
   record VolumeReturned(NodeId node, List<TaskId> tasks) implements VolumeEvent {
-    /** Copies the list. */
     public VolumeReturned {
       tasks = List.copyOf(tasks);
     }
   }
 
-  /** No task that should run on the node needs it. */
+  /** No task that should run on the node needs the volume any more. */
   record VolumeVacated(NodeId node) implements VolumeEvent {}
 
-  /** The node has confirmed that no container uses it, and that it is not mounted. */
+  /** The node confirmed that no container uses the volume, and that it is not mounted. */
   record VolumeUnmounted(NodeId node) implements VolumeEvent {}
 
   /**
-   * It leaves the node without such a confirmation.
+   * The volume is taken from the node, although the node has not confirmed the unmount.
    *
-   * @param withoutDriver whether it also counts as detached, by the word of a user
+   * @param withoutDriver whether a user declared it detached, so that the driver is not called
    */
   record VolumeReleased(NodeId node, String reason, boolean withoutDriver) implements VolumeEvent {}
 
-  /** The driver has detached it from the node. */
+  /** The driver detached the volume from the node. */
   record VolumeDetached(NodeId node) implements VolumeEvent {}
 
-  /** A node that had a dead mount of it has left the swarm. */
+  /** A node with a stale mount of the volume left the swarm. */
   record VolumeNodeGone(NodeId node) implements VolumeEvent {}
 
   /**
-   * A step has failed with an error that it has not had before.
+   * A driver call failed with an error that it has not returned before.
    *
    * @param node null for the creation and the deletion
    */
@@ -85,29 +83,28 @@ public sealed interface VolumeEvent {
       String error)
       implements VolumeEvent {}
 
-  /** The swarm was restored, and the old one may still use it. A deletion is called off. */
+  /** The swarm was restored, and the original may still use the volume. Cancels a deletion. */
   record VolumeSuspended() implements VolumeEvent {}
 
   /**
-   * The log may have lost its end, so the volume is taken from further nodes as well.
+   * The log may have lost its newest events, so the volume is also detached from further nodes.
    *
-   * @param suspects those to which the lost events may have attached it
+   * @param suspects the nodes to which the lost events may have attached the volume
    */
   record VolumeDoubted(List<Attachment.Host> suspects) implements VolumeEvent {
-    /** Copies the list. */
     public VolumeDoubted {
       suspects = List.copyOf(suspects);
     }
   }
 
-  /** A user has asked for its data to be destroyed. */
+  /** A user requested that the volume's data be destroyed. */
   record VolumeDeleting() implements VolumeEvent {}
 
-  /** A user has removed it by force while it was attached. */
+  /** A user removed the volume by force while it was attached. */
   record VolumeForgotten() implements VolumeEvent {}
 
   /**
-   * It is gone.
+   * The volume was removed.
    *
    * @param destroyed whether the driver has deleted its data
    */

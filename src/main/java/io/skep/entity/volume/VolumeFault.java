@@ -7,18 +7,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step that fails, and is repeated.
+ * A CSI driver call for a cluster volume that keeps failing and is being retried.
  *
  * @param node null for the creation and the deletion
- * @param errors its last different errors, the newest last
+ * @param errors the latest distinct errors, the newest last
  */
 public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> errors) {
   private static final int REMEMBERED = 8;
 
-  /** Drivers put times and the ids of requests into their errors. */
+  /** Matches words with digits, because drivers put times and request ids into their errors. */
   private static final Pattern VARYING = Pattern.compile("[\\w-]*\\d[\\w-]*");
 
-  /** Copies the list. */
   public VolumeFault {
     errors = List.copyOf(errors.subList(Math.max(0, errors.size() - REMEMBERED), errors.size()));
   }

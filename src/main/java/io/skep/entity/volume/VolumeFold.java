@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one event to a volume that exists. */
+/** Computes the next state of an existing cluster {@link Volume} from one event. */
 final class VolumeFold {
   private final Volume before;
   private final Instant now;
@@ -69,7 +69,7 @@ final class VolumeFold {
       }
       case VolumeEvent.VolumeUpdated it -> {
         spec = spec.with(spec.clusterVolumeSpec().withAvailability(it.availability()));
-        // The wait for a node that is down begins when the driver may be called again.
+        // Resuming restarts the phase timers, so that the wait for a down node starts over.
         attachments.replaceAll(each -> suspended ? each.in(each.phase(), now) : each);
         suspended = false;
       }
@@ -96,7 +96,8 @@ final class VolumeFold {
                           .filter(grant -> !it.tasks().contains(grant.task()))
                           .toList()));
       case VolumeEvent.VolumeVacated it ->
-          // A node is told to mount only what is known to be attached.
+          // Skips the unmount in ATTACHING, because a node mounts only what is known to be
+          // attached.
           advance(
               it.node(),
               was ->

@@ -9,7 +9,7 @@ public sealed interface VolumeRejection extends Rejection {
     return Code.FAILED_PRECONDITION;
   }
 
-  /** It is attached to a node. The message is Swarm's. */
+  /** The volume is attached to a node. The message is Docker Swarm's. */
   record StillInUse() implements VolumeRejection {
     @Override
     public String message() {
@@ -17,7 +17,7 @@ public sealed interface VolumeRejection extends Rejection {
     }
   }
 
-  /** Its state or its access mode does not allow one more task. */
+  /** The volume's state or access mode does not allow another task. */
   record NotFree(String volume, String task) implements VolumeRejection {
     @Override
     public String message() {
@@ -40,7 +40,7 @@ public sealed interface VolumeRejection extends Rejection {
     }
   }
 
-  /** A release would cut off a task that is known to use the volume. */
+  /** Forcing the volume off the node would cut off a task that is known to use it. */
   record NodeUsesIt(String volume, String node, String task) implements VolumeRejection {
     @Override
     public String message() {

@@ -2,7 +2,7 @@ package io.skep.entity.volume;
 
 import java.util.Locale;
 
-/** What a driver is asked to do with a volume. */
+/** An operation that a CSI driver performs on a cluster volume. */
 public enum VolumeStep {
   CREATE,
   ATTACH,
@@ -11,7 +11,6 @@ public enum VolumeStep {
   DETACH,
   DELETE;
 
-  /** Returns the verb. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -1,4 +1,4 @@
-/** A cluster volume: which tasks may use it, and to which nodes its driver has attached it. */
+/** A cluster (CSI) volume: which tasks may use it, and to which nodes it is attached. */
 @NullMarked
 package io.skep.entity.volume;
 
