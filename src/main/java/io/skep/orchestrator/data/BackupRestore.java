@@ -33,25 +33,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans to give a slot its volumes back from a backup. A one-off task of the backup job fills new
- * volumes under other names, and the slot turns to them only after that task has completed. So the
- * slot never starts on an empty or half-filled volume, whenever the restore is interrupted.
+ * Plans the restore of a slot's volumes from a backup. A one-off task of the backup job fills new
+ * volumes under other names, and the slot switches to them only after that task has completed. So
+ * the slot never starts on an empty or half-filled volume, even if the restore is interrupted.
  */
 public record BackupRestore(LocalData data, Service service) {
-  /** How a slot would be restored, or why it cannot be. */
   public sealed interface Outcome {}
 
-  /** The restore cannot be done now. */
   public record Refused(String why) implements Outcome {}
 
   /**
-   * A restore that can be done.
+   * A restore that can be carried out.
    *
    * @param slot the name of the slot, such as {@code db.1}
-   * @param jobSlot the slot of the job that has backed up this one
-   * @param setsDataAside whether the slot can reach its present data, and so loses newer writes
-   * @param lastBackup when the last backup of these data began; null if there is no record of one
-   * @param variables those of the restore command; see {@link BackupLabels#DATA_SINCE}
+   * @param jobSlot the slot of the backup job that backed up the restored slot
+   * @param setsDataAside whether the slot's current data are still reachable, so that the restore
+   *     loses the writes since the backup
+   * @param lastBackup when the last backup of these data began; null if none is recorded
+   * @param variables the variables for the restore command; see {@link BackupLabels#DATA_SINCE}
    */
   public record Plan(
       String slot,
@@ -65,7 +64,6 @@ public record BackupRestore(LocalData data, Service service) {
       List<String> effects)
       implements Outcome {}
 
-  /** Plans the restore of a slot with a name such as {@code db.1} on a node. */
   public static Outcome of(SwarmView view, String slotName, @Nullable NodeId node) {
     LocalData data = new LocalData(view);
     Matcher parts = Pattern.compile("(.+)\\.(\\d{1,9})").matcher(slotName);
@@ -75,10 +73,8 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   /**
-   * Plans the restore.
-   *
-   * @param asked null if the service has one slot with data
-   * @param to null for the slot's own node if that can take it, else the one with the fewest tasks
+   * Plans the restore. The slot may be null if only one has data. Without a target node, prefers
+   * the slot's own node, and then the one with the fewest tasks.
    */
   public Outcome plan(@Nullable Long asked, @Nullable NodeId to) {
     List<Long> slots = slots(asked);
@@ -188,7 +184,7 @@ public record BackupRestore(LocalData data, Service service) {
         .isPresent();
   }
 
-  /** Returns why a node cannot run the job's command and then the slot; empty if it can. */
+  /** Returns why the node cannot run the restore command and then the slot; empty if it can. */
   private String obstacle(long slot, NodeId node, Service job) {
     TaskSpec task = Objects.requireNonNull(job.spec().taskTemplate());
     if (!Eligibility.meets(node, data.view().node(node).orElseThrow().value(), task.placement())) {
@@ -224,7 +220,7 @@ public record BackupRestore(LocalData data, Service service) {
     return effects;
   }
 
-  /** Plans the slot's turn to the volumes that a task has filled on a node. */
+  /** Plans to switch the slot to the volumes that the given task has filled on the node. */
   private DataRepairs.Plan turn(long slot, NodeId node, String task) {
     return repairs()
         .goBack(
@@ -239,8 +235,8 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   /**
-   * Returns the newest task that fills the volumes of a planned restore, or has filled them. One
-   * from before the slot's last change of copies does not count, as its volumes may be in use.
+   * Returns the newest task that is filling, or has filled, the volumes of a planned restore.
+   * Ignores tasks from before the slot last switched volumes, because theirs may be in use.
    */
   public Optional<TaskId> runOf(Plan plan) {
     SwarmView view = data.view();
@@ -272,7 +268,7 @@ public record BackupRestore(LocalData data, Service service) {
         .max(Comparator.comparingLong(id -> view.task(id).orElseThrow().createdIndex()));
   }
 
-  /** Plans the last step, in which a slot turns to the volumes that a task has filled. */
+  /** Plans the last step: switching the slot to the volumes that the restore task has filled. */
   public DataRepairs.Plan finish(TaskId run) {
     Task task = data.view().task(run).map(Versioned::value).orElse(null);
     NodeId node = task == null ? null : task.nodeId();

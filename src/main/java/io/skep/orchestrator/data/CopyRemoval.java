@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The gate before Skep removes an old copy: nobody needs it, and a node has just shown the current
- * copy of each of its users.
+ * Decides whether an old copy of a local volume (one that its slots no longer use) may be deleted.
+ * No slot may still need it, and the nodes must just have confirmed that the current copy of each
+ * of those slots has files.
  */
 public record CopyRemoval(LocalData data, VolumeRecord copy) {
-  /** Returns the removals of the old copies of a service; of all services for an empty name. */
+  /** Returns a removal for each old copy of the service; of all services for an empty name. */
   public static List<CopyRemoval> of(LocalData data, String service) {
     return (service.isEmpty() ? data.all() : data.of(service))
         .stream()
@@ -24,7 +25,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
             .toList();
   }
 
-  /** Returns the current copies that their nodes must show. */
+  /** Returns the current copies that must be confirmed before the old copy is deleted. */
   public List<VolumeRecord> witnesses() {
     return copy.users().stream()
         .flatMap(user -> data.currentCopy(copy, user).stream())
@@ -32,22 +33,18 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
         .toList();
   }
 
-  /** Whether only the record is removed, as the copy is lost or its node has left the swarm. */
+  /** Whether the copy is lost or its node has left, so that only its record is removed. */
   public boolean isOutOfReach() {
     return copy.state().isLost() || data.view().node(data.node(copy.host())).isEmpty();
   }
 
-  /**
-   * Returns why the copy must stay; empty if it may be removed.
-   *
-   * @param surveys what nodes have answered just now; a silent node has no entry
-   */
+  /** Returns why the copy must stay, if it must. Only nodes that just responded have a survey. */
   public Optional<String> obstacle(Map<NodeId, VolumeSurvey> surveys) {
     NodeId node = data.node(copy.host());
     for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
-      // A removed service may be deployed again, and must then still be able to return.
+      // Also keep the copy of a removed service, which may be redeployed and need it back.
       if (data.hasOpenLoss(user)
           || (user.loss() == SlotUse.Loss.LEFT
               && copy.state() == CopyState.FILLED

@@ -25,13 +25,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the commands by which an operator decides what becomes of a service's data. */
+/**
+ * Plans the operator's commands for a service that has lost the data of local volumes: start with
+ * empty volumes, accept the loss, or revert to an older copy. A copy is one volume on one node; a
+ * slot's current copy is the one that it is meant to mount.
+ */
 public record DataRepairs(LocalData data, Service service) {
   /**
-   * What a command would do.
-   *
-   * @param effects in sentences, with what would be lost
-   * @param refusal why it cannot be done; empty if it can
+   * What a command would do. The effects are sentences for the operator, including which data would
+   * be lost. The refusal is empty if the command can be carried out.
    */
   public record Plan(List<DataEvent> events, List<String> effects, String refusal) {
     static Plan refused(String why) {
@@ -39,7 +41,7 @@ public record DataRepairs(LocalData data, Service service) {
     }
   }
 
-  /** Returns the copies with files that a slot has used, and does not use now; the latest first. */
+  /** Returns the copies with files that the slot has used but no longer uses, newest first. */
   public static List<VolumeRecord> olderCopies(LocalData data, String service, long slot) {
     return data.of(service).stream()
         .filter(
@@ -63,7 +65,7 @@ public record DataRepairs(LocalData data, Service service) {
         .filter(user -> user.service().equals(service) && (slot == null || user.slot() == slot));
   }
 
-  /** Returns the current copies of a slot; with null, those of all slots. */
+  /** Returns the current copies of the slot, or of all slots if it is null. */
   List<VolumeRecord> current(@Nullable Long slot) {
     return data.of(service.name()).stream()
         .filter(
@@ -84,11 +86,7 @@ public record DataRepairs(LocalData data, Service service) {
     return slot == null || slot == 0 ? service.name() : service.name() + "." + slot;
   }
 
-  /**
-   * Plans to let slots start without the data that they wait for.
-   *
-   * @param slot null for all that wait
-   */
+  /** Plans to let the slot (all slots if null) start without the data that it is waiting for. */
   public Plan startEmpty(@Nullable Long slot) {
     List<DataEvent> events = new ArrayList<>();
     List<String> effects = new ArrayList<>();
@@ -141,7 +139,7 @@ public record DataRepairs(LocalData data, Service service) {
         : new Plan(events, effects, "");
   }
 
-  /** Plans to accept the losses of the service. With none, the plan does nothing. */
+  /** Plans to accept the service's data losses. The plan is empty if there are none. */
   public Plan accept() {
     if (current(null).stream().anyMatch(record -> record.state().isLost())) {
       return Plan.refused(service.name() + " still lacks its data; see skep why " + service.name());
@@ -165,11 +163,11 @@ public record DataRepairs(LocalData data, Service service) {
   }
 
   /**
-   * Plans to return a slot, and those that share its volumes, to older copies on one node. The
-   * plan's one event lacks what the node sets aside.
+   * Plans to revert a slot, and the slots that share its volumes, to older copies on one node. The
+   * plan's single event does not yet list the volumes that the node renames to make way.
    *
-   * @param asked null if the service has one slot with data
-   * @param to null if the copies are on one node. It may name a node whose copy has no record.
+   * @param asked null if the service has only one slot with data
+   * @param to null if all copies are on one node; may name a node whose copy is not recorded
    */
   public Plan goBack(@Nullable Long asked, @Nullable NodeId to) {
     List<Long> slots =
@@ -219,7 +217,7 @@ public record DataRepairs(LocalData data, Service service) {
         copies.stream().filter(it -> data.node(it.host()).equals(nodes.getFirst())).toList());
   }
 
-  /** Plans to return a slot to these copies on a node. */
+  /** Plans to revert the slot to the given copies on the node. */
   Plan goBack(long slot, NodeId node, List<VolumeRecord> copies) {
     if (data.view().node(node).isEmpty()) {
       return Plan.refused(
@@ -321,8 +319,8 @@ public record DataRepairs(LocalData data, Service service) {
                     new MoveSpec.Use(
                         it.user().service(), it.user().slot(), it.user().source(), it.volume()))
             .toList();
-    // Without their tasks, only the node's state and the constraints count, as a full node may free
-    // room.
+    // Pass no tasks, so that only the node's state and the constraints are checked: a full node may
+    // free up capacity.
     return new MoveTargets(data.view())
         .refusal(
             node,

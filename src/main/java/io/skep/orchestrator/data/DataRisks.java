@@ -26,11 +26,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Names what a spec leaves to chance about its data, for plans and {@code skep doctor}. */
+/** Warns of specs that may lose the data of local volumes, for plans and {@code skep doctor}. */
 public final class DataRisks {
   private DataRisks() {}
 
-  /** Whether a service has one replica, with a local volume that a mere default lets it leave. */
+  /**
+   * Whether the service has one replica with a local volume, and no data policy of its own, so that
+   * the default policy lets it start on another node without its data.
+   */
   public static boolean wouldStartEmpty(SwarmView view, ServiceSpec spec) {
     return spec.replicas().filter(count -> count == 1).isPresent()
         && !volumes(view, spec).isEmpty()
@@ -38,17 +41,15 @@ public final class DataRisks {
         && view.dataPolicy(spec) instanceof DataPolicy.After;
   }
 
-  /** Returns the sentence about the services for which {@link #wouldStartEmpty} holds. */
+  /** Returns the warning for services for which {@link #wouldStartEmpty} is true. */
   public static String startsEmpty(SwarmView view, String services) {
     return "%s would start with an empty volume if its node is drained, or down for %s; label it %s=never, or set that for the swarm with: skep data policy never"
         .formatted(services, DataPolicy.text(view.defaultDataPolicy()), DataPolicy.LABEL);
   }
 
   /**
-   * Returns the warnings of an update that was sent without a plan: it leaves a volume behind, or
-   * leaves a service that always waited for its data to a default.
-   *
-   * @param view the swarm before the update
+   * Returns the warnings for an update sent without a plan, given the view before it: it leaves a
+   * volume behind, or drops the data policy {@code never} for a default that allows an empty start.
    */
   public static List<String> ofUpdate(SwarmView view, ServiceSpec old, ServiceSpec next) {
     String name = String.valueOf(next.name());
@@ -60,7 +61,7 @@ public final class DataRisks {
     return warnings;
   }
 
-  /** New constraints can exclude a slot's node, or free it from a drained one. */
+  /** Warns if new constraints exclude a volume's node, or let the slot leave a drained node. */
   private static List<String> leftByConstraints(SwarmView view, ServiceSpec old, ServiceSpec next) {
     Placement placement = placement(next);
     if (Objects.equals(placement(old), placement)
@@ -92,7 +93,7 @@ public final class DataRisks {
     return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
   }
 
-  /** Returns the warnings of a plan that creates a service or changes it. */
+  /** Returns the warnings for a plan that creates or changes a service. */
   public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     if (wouldStartEmpty(view, spec)) {
@@ -127,7 +128,7 @@ public final class DataRisks {
     return warnings;
   }
 
-  /** A new service prefers slots that have data, even those that were scaled away long ago. */
+  /** Warns that a new service may reuse the data of a replica that was scaled away long ago. */
   private static List<String> formerSlots(LocalData data, ServiceSpec spec) {
     String name = String.valueOf(spec.name());
     long replicas = spec.replicas().orElse(0L);
@@ -151,11 +152,7 @@ public final class DataRisks {
         .toList();
   }
 
-  /**
-   * Returns a warning for each anonymous volume with files that a service would no longer mount.
-   *
-   * @param next null if the service is removed
-   */
+  /** Warns of anonymous volumes with files that the next spec (null: a removal) leaves behind. */
   public static List<String> leftAnonymous(
       SwarmView view, String service, @Nullable ServiceSpec next) {
     LocalData data = new LocalData(view);
@@ -171,7 +168,7 @@ public final class DataRisks {
         .toList();
   }
 
-  /** Whether a spec mounts something with a name at the path of an anonymous volume. */
+  /** Whether the spec has a named mount at the path of the anonymous volume. */
   private static boolean isCovered(VolumeRecord record, ServiceSpec spec) {
     return Optional.ofNullable(spec.taskTemplate())
         .map(TaskSpec::containerSpec)
@@ -197,8 +194,8 @@ public final class DataRisks {
   }
 
   /**
-   * Returns a warning if a slot of a service has yet to run, and may get an empty namesake of a
-   * volume that has its files on one node.
+   * Returns a warning if a volume has its files on exactly one node, and a slot that has not run
+   * yet may start on another node, where it would get an empty volume of the same name.
    */
   public static Optional<String> emptyNamesake(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
@@ -235,9 +232,7 @@ public final class DataRisks {
                     .formatted(home.volume(), home.hostname()));
   }
 
-  /**
-   * Returns a warning if a volume has files that no task uses, while its service runs elsewhere.
-   */
+  /** Returns a warning if a volume has files that no task uses while its service runs elsewhere. */
   public static Optional<String> outdated(LocalData data, VolumeRecord record) {
     if (record.state() != CopyState.FILLED
         || !record.original().isEmpty()
@@ -259,7 +254,7 @@ public final class DataRisks {
                         current.host().hostname()));
   }
 
-  /** Only the records show the volumes that an image declares. */
+  /** Returns the local volumes, including anonymous ones that only the volume records show. */
   private static List<String> volumes(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     Stream<String> kept =

@@ -26,12 +26,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides what the leader records after a node has checked its local volumes.
+ * Turns a node's report on its local volumes into the events that update the swarm's volume
+ * records. A "user" of a volume is a slot that has run with it.
  *
- * @param leadsSince when this leader began; a wait that ran out before then begins again
+ * @param leadsSince when this leader was elected; a wait that expired before then starts again
  */
 public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Instant now) {
-  /** Returns the records of each node that can be asked about them. */
+  /** Returns the volume records by node, for the nodes that can be queried about them. */
   public static Map<NodeId, List<VolumeRecord>> byNode(SwarmView view) {
     LocalData data = new LocalData(view);
     Map<NodeId, List<VolumeRecord>> all = new TreeMap<>();
@@ -53,7 +54,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
     return all;
   }
 
-  /** Whether a node is up, and knows the question. */
+  /** Whether the node is up, and its release supports volume checks. */
   public static boolean canBeAsked(SwarmView view, NodeId id) {
     return view.node(id)
         .map(Versioned::value)
@@ -61,11 +62,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
         .isPresent();
   }
 
-  /**
-   * Returns at most one event for each volume.
-   *
-   * @param asked the records as they were when the node was asked; later ones need a new check
-   */
+  /** Returns at most one event per volume. Skips records that have changed since the query. */
   public List<DataEvent> of(List<VolumeRecord> asked, List<VolumeFinding> findings) {
     if (!data.view().allows(Feature.VOLUME_RECORDS) || data.view().node(node).isEmpty()) {
       return List.of();
@@ -84,7 +81,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
 
   private Optional<DataEvent> next(VolumeRecord record, VolumeFinding found) {
     Target target = Target.of(record, data.host(node));
-    // A move changes the volumes that it claims. Only a loss counts, as tasks wait for its record.
+    // Ignore volumes that are being moved, unless one is lost: its tasks wait for that event.
     if (data.view().shared().moves().claiming(node, record.name()).isPresent()
         && (!found.state().isLost() || data.needing(record).isEmpty())) {
       return Optional.empty();
@@ -101,7 +98,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
     if (found.state() != record.state()) {
       return Optional.of(new DataEvent.VolumeLost(target, found.state(), found.movedTo()));
     }
-    // A volume that a container is filling again is about to have its files.
+    // Do not abandon a volume that is in use, because its container is about to refill it.
     return givenUpAt(data, record, leadsSince)
         .filter(due -> !now.isBefore(due) && !found.inUse())
         .map(_ -> new DataEvent.VolumeGivenUp(target, false));
@@ -109,7 +106,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
 
   private Optional<DataEvent> seen(VolumeRecord record, VolumeFinding found, Target target) {
     String id = record.content().id();
-    // A running program may empty its volume and fill it again all day, which is no news.
+    // A running program may empty and refill its volume all day, which is not worth an event.
     boolean staysFilled =
         record.state() == CopyState.FILLED && found.inUse() && id.equals(found.id());
     CopyState state = staysFilled ? CopyState.FILLED : found.state();
@@ -129,8 +126,9 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
   }
 
   /**
-   * Whether a volume was deleted while no service needed it. Removing a stack and then its volumes
-   * is how people start afresh, even if the stack is back before the node has been asked.
+   * Whether the volume was deleted while no service needed it, so that it does not count as lost.
+   * People start afresh by removing a stack and then its volumes, and may redeploy the stack before
+   * the node is queried.
    */
   private boolean mayForget(VolumeRecord record, VolumeFinding found) {
     boolean wasNeverSeen =
@@ -154,16 +152,15 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
         && record.users().stream().noneMatch(user -> data.hasOpenLoss(record, user));
   }
 
-  /** Whether the user's service was created after the volume was last seen. */
+  /** Whether the slot's service was created after the volume was last seen. */
   private boolean isInherited(SlotUse user) {
     return data.view().serviceNamed(user.service()).filter(user.serviceId()::equals).isEmpty();
   }
 
   /**
-   * Returns when the policy of its services lets the tasks that wait for a lost volume start with
-   * an empty one; empty if it never does. A missing disk may come back, so they wait for it as for
-   * a node that is down. They wait for a deleted volume only if there is an older copy to return
-   * to.
+   * Returns when the data policies of its services let the tasks that wait for a lost volume start
+   * with an empty one; empty if never. A missing disk may come back, so tasks wait for it as for a
+   * node that is down. They wait for a deleted volume only if there is an older copy to revert to.
    */
   public static Optional<Instant> givenUpAt(
       LocalData data, VolumeRecord record, Instant leadsSince) {

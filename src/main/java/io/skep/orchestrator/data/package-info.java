@@ -1,6 +1,4 @@
-/**
- * What follows from the findings of nodes about local volumes, and the plans that repair a loss.
- */
+/** Records what nodes report about local volumes, and plans the recovery from a loss of data. */
 @NullMarked
 package io.skep.orchestrator.data;
 

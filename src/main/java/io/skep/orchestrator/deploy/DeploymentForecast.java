@@ -52,8 +52,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts a whole deployment: runs its planner on a copy of the view, with a {@link Forecast} for
- * each service that it changes. So what the swarm would refuse on the way is known beforehand.
+ * Simulates a whole deployment, to find out in advance what the swarm would refuse. Runs the
+ * planner on a copy of the view, with a {@link Forecast} of the tasks of each changed service.
  */
 public final class DeploymentForecast {
   private static final DeploymentId TRIAL = new DeploymentId("trial");
@@ -69,12 +69,12 @@ public final class DeploymentForecast {
   private long tasks;
 
   /**
-   * The result.
+   * The result of the simulation.
    *
-   * @param moves what happens to the tasks, by the name of their service
-   * @param unplaced the tasks that would find no node, likewise
+   * @param moves the task starts and stops, by service name
+   * @param unplaced the tasks that would find no node, by service name
    * @param refusals why the deployment must not start; empty if it may
-   * @param whole whether it was predicted to its end
+   * @param whole whether the simulation ran to the end of the deployment
    */
   public record Outcome(
       Map<String, List<Forecast.Move>> moves,
@@ -91,7 +91,6 @@ public final class DeploymentForecast {
     this.now = origin.time();
   }
 
-  /** Predicts a deployment that this request would start. */
   public static Outcome of(SwarmView view, DeploymentStarted started, Meta origin, Effort effort) {
     DeploymentForecast forecast = new DeploymentForecast(view, started, origin, effort);
     boolean whole = forecast.begin() && forecast.run();
@@ -121,7 +120,7 @@ public final class DeploymentForecast {
     return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
   }
 
-  /** Whoever starts or restarts a service expects its data, so no slot may begin without them. */
+  /** Refuses to start or restart a service if one of its slots would start without its data. */
   private void requireData(ServiceStep step) {
     if ((step.starts() || started.spec().operation() != null)
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
@@ -144,7 +143,6 @@ public final class DeploymentForecast {
                 : "");
   }
 
-  /** Data can be moved only from a node that is up. */
   private String waysToKeepData(String slot, NodeId home) {
     return "; make that node available"
         + (view.node(home).filter(node -> node.value().isReady()).isPresent()
@@ -152,7 +150,7 @@ public final class DeploymentForecast {
             : "");
   }
 
-  /** The scheduler has Swarm's words, which name neither the volume nor its driver. */
+  /** Names the volumes and drivers behind Swarm's "missing plugin" error, which names neither. */
   private static String missingDrivers(Task task) {
     return Holdings.mounts(task.spec())
         .filter(_ -> String.valueOf(task.status().err()).contains("missing plugin"))
@@ -170,7 +168,7 @@ public final class DeploymentForecast {
         .collect(Collectors.joining());
   }
 
-  /** Returns what to change in the files after a refusal in Swarm's words; empty if unknown. */
+  /** Returns advice on what to change in the files for a Swarm error; empty if there is none. */
   private static String remedy(@Nullable String refusal) {
     String words = String.valueOf(refusal);
     if (words.contains("insufficient resources")) {
@@ -180,7 +178,7 @@ public final class DeploymentForecast {
   }
 
   private boolean begin() {
-    // The tasks of removed services are about to make room, and so are those that are stopping.
+    // Drop the tasks of removed services and stopping tasks, which will soon free their resources.
     view.tasksByService().keySet().stream()
         .filter(id -> view.service(OneOff.owner(id)).isEmpty())
         .toList()
@@ -192,7 +190,7 @@ public final class DeploymentForecast {
           .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.bounded(to.spec())));
     }
     LimitRules.against(effort.limits(), view, specs).ifPresent(why -> refusals.add(why.message()));
-    // It goes past tasks without a node, so that it finds them all, and asks no node for anything.
+    // Allow pending tasks, so as to find them all. Skip container steps, which need real nodes.
     DeploymentStarted lenient =
         new DeploymentStarted(
             started.spec().allowingPending(),
@@ -265,7 +263,7 @@ public final class DeploymentForecast {
     return view.tasksOf(id).stream().sorted().map(task -> view.task(task).orElseThrow().value());
   }
 
-  /** Like jobs, the commands of {@code skep run} are taken to end at once. */
+  /** Drops tasks that hold released storage and are stopping or one-off, as if they had ended. */
   private void dropStragglers(Meta meta) {
     List<TaskId> ending =
         new Stragglers(view, started.changes())
@@ -304,8 +302,8 @@ public final class DeploymentForecast {
   }
 
   /**
-   * Lets the services that the deployment watches come to rest; returns false if that takes too
-   * long. One may make room for another, so it goes round until none moves.
+   * Simulates the services that the deployment waits for until no task starts or stops any more;
+   * returns false if that takes too long. Loops because one service may free capacity for another.
    */
   private boolean settle() {
     view = new VolumeSteps(view, started.changes()).assumeCreated(origin);
@@ -338,7 +336,7 @@ public final class DeploymentForecast {
     return true;
   }
 
-  /** A canary without a node is never promoted, so no option lets a deployment go past it. */
+  /** Refuses a canary without a node, even with --allow-pending: it would never be promoted. */
   private void requireRoomForCanaries(ServiceStep step) {
     Service service = view.service(step.id()).orElseThrow().value();
     tasksOf(step.id())

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Plans for each deployment that is under way. */
+/** The leader's planner for stack deployments in progress; {@link RolloutPlan} has the rules. */
 public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> {
   @Override
   public String name() {
@@ -42,7 +42,8 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
         .filter(it -> !it.isRunnable() || it.state().isTerminal())
         .flatMap(it -> Holdings.storage(it.spec()).findAny())
         .isPresent()) {
-      return all(after); // It may be one of the stragglers of any stack.
+      // A deployment of any stack may be waiting for this task to release its storage.
+      return all(after);
     }
     String service = state.map(Task::serviceName).orElse("");
     return all(after).stream()

@@ -10,13 +10,12 @@ import io.skep.state.SwarmView;
 import java.util.List;
 
 /**
- * A deployment that is under way when a node is to be drained. The plan of the drain knows only the
- * tasks that exist, and not those which the deployment or its rollback will start.
- *
- * @param withData the services that it changes, and that would start without their data on the node
+ * A deployment that is in progress when a node is to be drained. The drain's plan covers only
+ * existing tasks, not those that the deployment or its rollback will start. Lists the changed
+ * services that would start without the data they have on the node.
  */
 public record DrainConflict(DeploymentId id, String stack, List<String> withData) {
-  /** Returns one for each deployment under way. */
+  /** Returns a conflict for each deployment in progress. */
   public static List<DrainConflict> of(SwarmView view, NodeId node) {
     Deployments all = view.shared().deployments();
     return all.underWay().keySet().stream()

@@ -27,14 +27,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service of Compose that had ended before a deployment gets its spec back without running, as a
- * job does: it {@link Service#rests}. It may be a seed or a migration, whose repetition can damage
- * data. The deployment notes the ending, since the tasks that show it may be removed.
+ * Keeps a rollback from rerunning a Compose service that had already exited, because it may be a
+ * seed or a migration, and repeating it can damage data. Like a job, the service gets its spec back
+ * but stays idle ({@link Service#rests}). The deployment records how the service ended, because the
+ * tasks that show it may be removed.
  */
 public final class EndedServices {
   private EndedServices() {}
 
-  /** Returns how the service has ended; null if a task of it runs, or is yet to run. */
+  /** Returns how the service ended; null if one of its tasks is running or will run. */
   public static @Nullable Ending of(SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     if (!mayRest(view, service.spec())) {
@@ -50,7 +51,7 @@ public final class EndedServices {
     return tasks.stream().anyMatch(EndedServices::isComplete) ? Ending.COMPLETED : Ending.FAILED;
   }
 
-  /** Returns the ending with which a step that reverts leaves this service; null if it runs. */
+  /** Returns how the service counts as ended once the step reverts it; null if it is to run. */
   public static @Nullable Ending afterRevert(SwarmView view, ServiceStep step, ServiceId id) {
     Version to = requireNonNull(step.to());
     ServiceSpec target = Reversal.target(step, view.service(id).orElseThrow().value()).spec();
@@ -58,13 +59,13 @@ public final class EndedServices {
       return null;
     }
     if (!Objects.equals(target.taskTemplate(), to.spec().taskTemplate())) {
-      // A later change stays, which may have made a server of it.
+      // The revert keeps a later change, which may have made the service long-running.
       return of(view, id) == null ? null : to.ending();
     }
     if (to.ending() != null) {
       return to.ending();
     }
-    // It may have completed after the plan was made, or before a paused update.
+    // The service may have completed after the plan was made, or before a paused update.
     List<Task> tasks =
         lastTasks(
             view,
@@ -75,7 +76,7 @@ public final class EndedServices {
         : null;
   }
 
-  /** A service goes on resting if an update leaves its tasks as they would be. */
+  /** Returns the ending after an update. An idle service stays idle if its tasks are unchanged. */
   static @Nullable Ending afterUpdate(Service present, Version to) {
     ServiceSpec spec = present.spec();
     boolean isSame =
@@ -87,8 +88,8 @@ public final class EndedServices {
   }
 
   /**
-   * Returns the update status with which a new service rests; null if it runs. One that had a
-   * revision comes back, and a job of a Compose file then rests as if it had never gone.
+   * Returns the update status that keeps a new service idle; null if it is to run. A re-created
+   * Compose job (its version has a revision) stays idle, as if it had never been removed.
    */
   static @Nullable UpdateStatus afterCreation(SwarmView view, Version to, Instant now) {
     return to.revision() > 0 && isCovered(view, to.spec()) && to.spec().runsToCompletion()
@@ -96,7 +97,7 @@ public final class EndedServices {
         : rest(to.ending(), now);
   }
 
-  /** Returns the update status with which a service rests; null without an ending. */
+  /** Returns the update status that keeps a service idle; null if the ending is null. */
   static @Nullable UpdateStatus rest(@Nullable Ending ending, Instant now) {
     return ending == null
         ? null
@@ -108,10 +109,11 @@ public final class EndedServices {
   }
 
   /**
-   * Returns the count of forced updates for a resting service that gets the spec of its last tasks
-   * again; empty for any other. They count as up to date if they have completed, and else must not.
+   * Returns the {@code ForceUpdate} counter for an idle service that gets the spec of its last
+   * tasks again; empty for any other service. If those tasks completed, the counter is theirs, so
+   * that they count as up to date. Otherwise it is one higher, so that they are replaced.
    *
-   * @param mustRun whether it has to run even if they have completed
+   * @param mustRun whether to replace the tasks even if they completed
    */
   public static OptionalLong forceUpdate(
       SwarmView view, ServiceId id, TaskSpec spec, boolean mustRun) {
@@ -144,7 +146,7 @@ public final class EndedServices {
         && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts();
   }
 
-  /** Whether it is over, and its restart policy lets no other follow. */
+  /** Whether the task has ended, and its restart policy will not replace it. */
   private static boolean isLast(Task task) {
     RestartPolicy policy = RestartPolicy.of(task.spec());
     if (policy.neverRestarts()) {

@@ -23,28 +23,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports and the storage that go from one service of a deployment to another, as when a service
- * is renamed. Two must never have them at once: two databases would destroy their files.
+ * Finds the published ports and writable storage (volumes and host paths) that pass from one
+ * service of a deployment to another, as when a service is renamed. The two must never hold them at
+ * the same time, because two databases would corrupt their files.
  */
 public final class Holdings {
   private Holdings() {}
 
-  /** Whether one step gives up a published port that another needs. */
+  /** Whether the giver releases a published port that the taker acquires. */
   static boolean passesPort(ServiceStep giver, ServiceStep taker) {
     return !passed(giver, taker, Holdings::ports).isEmpty();
   }
 
-  /** Returns the volumes and host paths that one step stops writing to, and another begins to. */
+  /** Returns the storage that the giver stops writing to and the taker starts writing to. */
   public static Set<String> passedStorage(ServiceStep giver, ServiceStep taker) {
     return passed(giver, taker, spec -> storage(spec.taskTemplate()));
   }
 
-  /** Whether a service with this spec has anything to pass on. */
   static boolean any(ServiceSpec spec) {
     return !all(spec).isEmpty();
   }
 
-  /** Whether two specs have the same ports and storage. */
   public static boolean areSame(ServiceSpec one, ServiceSpec other) {
     return all(one).equals(all(other));
   }
@@ -53,9 +52,7 @@ public final class Holdings {
     return Stream.concat(ports(spec), storage(spec.taskTemplate())).collect(Collectors.toSet());
   }
 
-  /**
-   * Whether a task of the giver may still write to what it passes on, even on a node that is down.
-   */
+  /** Whether a task of the giver may still write to passed storage, even on a node that is down. */
   static boolean stillWrites(SwarmView view, ServiceStep giver, ServiceStep taker) {
     Set<String> passed = passedStorage(giver, taker);
     return !passed.isEmpty()
@@ -68,14 +65,14 @@ public final class Holdings {
                         && (task.isRunnable() || task.state().isAfter(TaskState.PENDING)));
   }
 
-  /** Whether a task of a service may write to any storage, on a node that can report its end. */
+  /** Whether the service has a task with writable storage for which {@link #isAlive} is true. */
   static boolean writes(SwarmView view, ServiceId service) {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())
         .anyMatch(task -> isAlive(view, task) && storage(task.spec()).findAny().isPresent());
   }
 
-  /** Returns the names of the nodes that cannot say whether a task of the service has ended. */
+  /** Returns the hostnames of the nodes that are not ready and may run a task of the service. */
   static List<String> silentNodes(SwarmView view, ServiceId service) {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())
@@ -90,7 +87,7 @@ public final class Holdings {
         .toList();
   }
 
-  /** Whether a task has not ended, and is on a node that can report its end. */
+  /** Whether the task has not ended, and is on a node that is not down. */
   static boolean isAlive(SwarmView view, Task task) {
     return !task.state().isTerminal()
         && Optional.ofNullable(task.nodeId())
@@ -99,7 +96,7 @@ public final class Holdings {
             .isPresent();
   }
 
-  /** Returns the volumes and host paths that a step begins to write to. */
+  /** Returns the volumes and host paths that the step's service starts writing to. */
   public static Set<String> takenStorage(ServiceStep step) {
     Set<String> taken = of(step.to(), spec -> storage(spec.taskTemplate()));
     taken.removeAll(of(step.from(), spec -> storage(spec.taskTemplate())));
@@ -128,7 +125,7 @@ public final class Holdings {
         .map(port -> port.publishedPort() + "/" + port.protocol());
   }
 
-  /** Returns the volumes and host paths that a task may write to. */
+  /** Returns the volumes and host paths that a task may write to, except for sockets. */
   public static Stream<String> storage(@Nullable TaskSpec task) {
     return mounts(task)
         .filter(mount -> !mount.readOnly())
@@ -136,7 +133,6 @@ public final class Holdings {
         .filter(source -> !source.isEmpty() && !source.endsWith(".sock"));
   }
 
-  /** Returns the mounts of a task. */
   public static Stream<Mount> mounts(@Nullable TaskSpec task) {
     return Optional.ofNullable(task)
         .map(TaskSpec::containerSpec)

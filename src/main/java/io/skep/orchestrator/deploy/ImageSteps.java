@@ -14,11 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The images of a deployment that are pinned by their IDs. The way back waits for none of them. */
+/**
+ * The deployment steps that copy images without a registry (pinned by image ID) to the nodes that
+ * will run them. A rollback does not wait for these steps.
+ */
 public final class ImageSteps {
   private ImageSteps() {}
 
-  /** Returns the start of a deployment with the images that its forecast calls for. */
+  /** Returns the start event with a step for each image, listing the nodes forecast to need it. */
   public static DeploymentStarted addTo(
       DeploymentStarted started, DeploymentForecast.Outcome forecast) {
     Map<PinnedImage, List<NodeId>> nodes = new TreeMap<>();
@@ -34,7 +37,7 @@ public final class ImageSteps {
                           Forecast.Move.startsOn(
                               forecast.moves().getOrDefault(step.name(), List.of()))));
     }
-    // The nodes of a service that mounts one of these images need it too.
+    // A service that mounts one of these images needs it on its nodes too.
     for (ServiceStep step : started.changes().services()) {
       nodes.forEach(
           (image, needing) -> {
@@ -54,7 +57,7 @@ public final class ImageSteps {
         started.spec(), started.labels(), started.changes().withImages(steps));
   }
 
-  /** Returns those that a deployment waits for. */
+  /** Returns the image steps that the deployment is still waiting for. */
   public static List<ImageStep> open(Deployment deployment) {
     return deployment.goesBack()
         ? List.of()

@@ -15,13 +15,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells whether a job has done its work. */
+/** Decides from its tasks whether a job has completed. */
 public final class JobOutcome {
   private JobOutcome() {}
 
   /**
-   * Whether its present run has completed, or it owes none. Of a global job, tasks do not count
-   * whose node has gone.
+   * Whether the job's current run has completed, or no run is due. For a global job, ignores tasks
+   * that were interrupted on a node that is down, drained or removed.
    */
   public static boolean isComplete(SwarmView view, ServiceId id) {
     Service job = view.service(id).orElseThrow().value();

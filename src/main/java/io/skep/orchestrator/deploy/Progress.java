@@ -12,13 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * How far a deployment is with one service.
- *
- * @param detail in words; may be empty
- */
+/** A deployment's progress for one service, with a detail message for users that may be empty. */
 public record Progress(ServiceStep step, Stage stage, String detail) {
-  /** The stage of a service. */
   public enum Stage {
     UNCHANGED,
     WAITING,
@@ -27,23 +22,21 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
     ROLLING_BACK,
     ROLLED_BACK,
     FAILED,
-    /** The deployment has stopped, and has left the service as it was then. */
+    /** The deployment stopped without a rollback, and left the service as it was at that time. */
     LEFT;
 
-    /** Returns the name in lower case. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** Whether the deployment waits for this service's own tasks. */
+  /** Whether the deployment is waiting for this service's own tasks. */
   public boolean isBusy() {
     return stage == Stage.ROLLING_OUT
         || stage == Stage.ROLLING_BACK
         || (stage == Stage.UNCHANGED && !detail.isEmpty());
   }
 
-  /** Returns that of each service of a deployment. */
   public static List<Progress> of(
       SwarmView view, DeploymentId id, Deployment deployment, Instant now, Limits limits) {
     Rollout rollout =
@@ -100,7 +93,8 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
       return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
     }
     if (current.changes() && !ImageSteps.open(rollout.deployment()).isEmpty()) {
-      boolean isOnlyNode = rollout.view().nodes().size() == 1; // It only tags its own images.
+      // A single node only tags its own images; nothing is transferred.
+      boolean isOnlyNode = rollout.view().nodes().size() == 1;
       return new Progress(step, Stage.WAITING, isOnlyNode ? "" : "for images to reach their nodes");
     }
     List<ContainerStep> stopping = new TakeOverSteps(rollout).open(TakeOverSteps.Phase.STOP);

@@ -4,22 +4,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a service is doing since a deployment has changed it.
+ * The state of a service since a deployment changed it, which decides how the deployment goes on.
  *
- * @param detail in words, for users
- * @param cause the event that best explains it
- * @param wakeAt when it may change without an event; null if it cannot
+ * @param detail a message for users
+ * @param cause the log index of the event that best explains the state
+ * @param wakeAt when the state may change without an event; null if it cannot
  */
 public record Readiness(State state, String detail, long cause, @Nullable Instant wakeAt) {
-  /** What follows for the deployment. */
   public enum State {
-    /** Some of its tasks are on their way, and other services may fail for lack of them. */
+    /** Some tasks are still starting, so other services that need them may fail meanwhile. */
     STARTING,
-    /** It serves, but a delay, the monitoring time or canaries are awaited. */
+    /** The tasks serve, but an update delay, the monitoring period or a promotion is pending. */
     WATCHED,
-    /** Its tasks have failed a few times. */
+    /** The tasks have failed a few times. */
     RETRYING,
-    /** They fail again and again. That counts once no other service is starting. */
+    /** The tasks keep failing. This fails the deployment once no other service is starting. */
     CRASHING,
     FAILED,
     READY

@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Removes the services of a Compose file as {@code docker compose down} does: each one after the
- * tasks of its clients have ended, which may still write to it while they stop.
+ * Orders the removal of a Compose file's services as {@code docker compose down} does: each goes
+ * after the tasks of its clients have ended, because they may still write to it while they stop.
  */
 record RemovalOrder(Rollout rollout) {
   private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
 
-  /** After its grace period and this time, a task's node is taken for sick. */
+  /** How long to wait for a task beyond its grace period before assuming that its node is stuck. */
   private static final Duration MARGIN = Duration.ofSeconds(30);
 
-  /** Returns the removals that are still to finish before this one. */
+  /** Returns the unfinished removals of the services that depend on the step's service. */
   Stream<ServiceStep> clients(ServiceStep step) {
     return rollout.changes().services().stream()
         .filter(other -> precedes(other, step) && !rollout.isFinished(other.name()));
   }
 
-  /** Returns how a removed service is doing while another waits for its tasks to end. */
+  /** Returns a waiting state while a removed service's tasks stop, if another removal waits. */
   Optional<Readiness> ending(ServiceStep step, Instant removed) {
     if (rollout.changes().services().stream().noneMatch(other -> precedes(step, other))) {
       return Optional.empty();
@@ -41,7 +41,7 @@ record RemovalOrder(Rollout rollout) {
                 new Readiness(Readiness.State.STARTING, "its tasks stop", rollout.lastTurn(), end));
   }
 
-  /** On the way back, a step follows those that depended on it. */
+  /** Whether the client goes first. In a rollback, a step follows the steps of its dependents. */
   private static boolean precedes(ServiceStep client, ServiceStep server) {
     return client.action() == ServiceStep.Action.REMOVE
         && server.action() == ServiceStep.Action.REMOVE

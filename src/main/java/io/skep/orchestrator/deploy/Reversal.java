@@ -23,15 +23,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that take others back. A service goes back before those that it depends on. */
+/** Computes the changes that roll back a deployment. A service reverts before its dependencies. */
 public final class Reversal {
   private Reversal() {}
 
   /**
-   * Reverses changes.
-   *
-   * @param wasMade whether a step was carried out
-   * @param culprit a service that waits for no other, as they may need it; null for none
+   * Returns the inverse of the changes that were applied. The failed service (null if none) reverts
+   * without waiting for others, because they may need it.
    */
   public static StackChanges of(
       StackChanges changes, Predicate<ServiceStep> wasMade, @Nullable ServiceId culprit) {
@@ -83,8 +81,8 @@ public final class Reversal {
   }
 
   /**
-   * Returns the services that depend on one, passing over those that only restart. It adds those
-   * that depend on the culprit, which does not wait for them itself.
+   * Returns the services that depend on the step's service, directly or through a service that only
+   * restarts or through the failed one, which does not wait for its own dependents.
    */
   private static Stream<ServiceStep> dependents(
       StackChanges changes, ServiceStep step, @Nullable ServiceId culprit) {
@@ -102,7 +100,10 @@ public final class Reversal {
         .filter(other -> !onlyRestarts(other) && passed.stream().anyMatch(other::follows));
   }
 
-  /** A restart for the sake of another service must follow that one's change, either way. */
+  /**
+   * Whether the step only restarts the service for a dependency ({@code restart: true}). Such a
+   * restart must follow the dependency's change in a rollback too.
+   */
   private static boolean onlyRestarts(ServiceStep step) {
     return step.from() != null
         && step.to() != null
@@ -116,8 +117,8 @@ public final class Reversal {
   }
 
   /**
-   * Nothing says who needed a removed service. One with ports or storage may have to wait for them,
-   * though.
+   * Whether the step removed a service that is re-created before the others revert, because it is
+   * unknown which of them needed it. One with ports or storage may have to wait for them instead.
    */
   private static boolean comesBackFirst(ServiceStep step) {
     return step.action() == Action.REMOVE && step.specs().noneMatch(Holdings::any);
@@ -133,8 +134,8 @@ public final class Reversal {
   }
 
   /**
-   * Returns what a step that reverts makes of a service. Later changes stay, also of credentials,
-   * but none are sent to another registry than their own.
+   * Returns the version that a reverting step gives the service. Later changes are kept, including
+   * renewed credentials, but credentials are never sent to a registry other than their own.
    */
   public static Version target(ServiceStep step, Service present) {
     Version from = requireNonNull(step.from());

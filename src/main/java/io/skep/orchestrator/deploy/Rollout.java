@@ -51,10 +51,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where the services of a deployment under way stand in one view.
+ * Evaluates a deployment in progress against one view of the swarm: which command each service
+ * needs, which other services it must wait for, and whether it is ready.
  *
- * @param changes its own, or those that take them back if it has failed
- * @param rolledOut remembers {@link ServiceWatch#isRolledOut}, which every dependent asks for
+ * @param source the deployment's ID, and whether it is rolling back
+ * @param changes the deployment's changes, or their inverse if it has failed
+ * @param rolledOut caches {@link ServiceWatch#isRolledOut}, which every dependent service needs
  */
 public record Rollout(
     SwarmView view,
@@ -64,7 +66,6 @@ public record Rollout(
     Instant now,
     Limits limits,
     Map<ServiceId, Boolean> rolledOut) {
-  /** Looks at a deployment that is under way. */
   public static Rollout of(SwarmView view, DeploymentId id, Instant now, Limits limits) {
     Deployments all = view.shared().deployments();
     Deployment deployment = all.get(id).orElseThrow();
@@ -90,12 +91,12 @@ public record Rollout(
     return view.service(step.id()).map(Versioned::value);
   }
 
-  /** Whether the deployment is done with an object, in its present direction. */
+  /** Whether the step for this object has finished in the current direction (forward or back). */
   boolean isFinished(String object) {
     return deployment.finished(object, source.back()).isPresent();
   }
 
-  /** Whether the step changes its service, or one that does needs the service to be well. */
+  /** Whether the step changes its service, or a changed service needs it healthy or completed. */
   public boolean matters(ServiceStep step) {
     return step.changes() || isAwaited(step);
   }
@@ -118,7 +119,7 @@ public record Rollout(
     return view.shared().deployments().applied(source, step.id());
   }
 
-  /** Returns the command of a step; empty if it was sent, or if there is nothing to change. */
+  /** Returns the step's command; empty if it was already applied, or nothing has to change. */
   Optional<ServiceCommand> command(ServiceStep step) {
     if (isApplied(step) || isFinished(step.name())) {
       return Optional.empty();
@@ -155,7 +156,7 @@ public record Rollout(
 
   private Optional<ServiceCommand> revert(ServiceStep step, Service present) {
     Version to = Reversal.target(step, present);
-    // The plan of an undo has chosen its login; the way back from a failure has had no plan.
+    // An undo chose its login when it was planned; a rollback after a failure chooses it here.
     Sealed login =
         source.back() && RollbackLogin.stays(view, step.id(), to.spec())
             ? present.registryAuth()
@@ -179,7 +180,7 @@ public record Rollout(
             new RevertService(to.spec(), to.revision(), present.revision(), status, login));
   }
 
-  /** Returns how the service of a step is doing; empty if its turn has not come. */
+  /** Returns the readiness of the step's service; empty if the step has not started. */
   public Optional<Readiness> readiness(ServiceStep step) {
     return ofTasks(step)
         .map(
@@ -191,7 +192,7 @@ public record Rollout(
         .or(() -> behindStragglers(step));
   }
 
-  /** Returns how a step is doing that waits for nothing but {@link Stragglers}. */
+  /** Returns a waiting state if the step waits only for old tasks that still use its storage. */
   private Optional<Readiness> behindStragglers(ServiceStep step) {
     if (Holdings.takenStorage(step).isEmpty() || !awaited(step).isEmpty()) {
       return Optional.empty();
@@ -203,7 +204,10 @@ public record Rollout(
                 stopping(step, "the old tasks of " + String.join(", ", names) + " stop first"));
   }
 
-  /** That of a removed service may also be taken by the next deployment. */
+  /**
+   * Whether the step's tasks still use storage that another step takes. Any storage of a removed
+   * service counts, because the next deployment may take it.
+   */
   private boolean holdsStorage(ServiceStep step) {
     return (step.action() == Action.REMOVE && Holdings.writes(view, step.id()))
         || changes.services().stream()
@@ -213,7 +217,7 @@ public record Rollout(
                         || new VolumeHandover(view, step, taker).isHeld());
   }
 
-  /** Waits for the containers that have storage which is passed on, until the timeout. */
+  /** Returns a state that waits for old tasks to release storage, and fails after the timeout. */
   private Readiness stopping(ServiceStep step, String detail) {
     Instant since =
         Stream.concat(
@@ -244,7 +248,7 @@ public record Rollout(
     if (step.stops()) {
       return Optional.of(ofStop(step, service));
     }
-    // Whoever asks for a backup now relies on its outcome.
+    // Wait for a backup job that a user restarts, because the user relies on its result.
     boolean isAskedBackup =
         deployment.spec().operation() == Operation.RESTART
             && step.changes()
@@ -259,7 +263,7 @@ public record Rollout(
             : plainly(Readiness.State.READY, "scheduled"));
   }
 
-  /** A stop waits for each task's grace period and the timeout, but not for a node that is down. */
+  /** A stop waits for each task's grace period plus the timeout, unless its node is down. */
   private Readiness ofStop(ServiceStep step, Service service) {
     if (!service.isStopped()) {
       return plainly(Readiness.State.FAILED, "another request has started it meanwhile");
@@ -282,7 +286,7 @@ public record Rollout(
         .orElseGet(() -> plainly(Readiness.State.READY, "stopped"));
   }
 
-  /** Returns what has gone wrong with a changed service since it was ready. */
+  /** Returns a failure of a changed service that has occurred since it was ready, if any. */
   Optional<Readiness> relapse(ServiceStep step) {
     if (step.to() == null || step.stops() || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
       return Optional.empty();
@@ -294,12 +298,12 @@ public record Rollout(
     return plainly(Readiness.State.FAILED, "it was removed meanwhile");
   }
 
-  /** Returns a verdict that no event of the service explains. */
+  /** Returns a readiness with no deadline, whose cause is the deployment's start or failure. */
   Readiness plainly(Readiness.State state, String detail) {
     return new Readiness(state, detail, lastTurn(), null);
   }
 
-  /** Returns the event that has set the deployment's direction. */
+  /** Returns the log index of the deployment's start or, in a rollback, of its failure. */
   long lastTurn() {
     return requireNonNull(view.shared().deployments().all().get(source.id())).desiredIndex();
   }
@@ -316,8 +320,8 @@ public record Rollout(
   }
 
   /**
-   * Returns the services for which a step must wait. A removal comes last, unless another service
-   * waits for nothing but its port or storage.
+   * Returns the services that the step must wait for. A removal comes last, unless another service
+   * waits only for its port or storage.
    */
   public List<String> awaited(ServiceStep step) {
     if (step.action() != Action.REMOVE) {
@@ -348,9 +352,9 @@ public record Rollout(
   }
 
   /**
-   * Returns the service that has failed the deployment, if this step has to wait for its rollback.
-   * A dependent waits, because its old version may not start without that service, unless the
-   * failed one needs a port or storage back first.
+   * Returns the service that failed the deployment, if this step must wait for its rollback. A
+   * dependent waits because its old version may not start without that service, unless the failed
+   * service first needs a port or storage back.
    */
   private Optional<String> failedDependency(ServiceStep step) {
     DeploymentFailed failure = deployment.failure();
@@ -373,7 +377,7 @@ public record Rollout(
     return applied(step).flatMap(it -> new RemovalOrder(this).ending(step, it.time()));
   }
 
-  /** Returns the unmet dependencies, also those behind services that stay as they are. */
+  /** Returns the unmet dependencies, including indirect ones through unchanged services. */
   private List<String> dependenciesOf(ServiceStep step) {
     return allDependencies(changes, step.name())
         .filter(
@@ -404,7 +408,8 @@ public record Rollout(
   }
 
   /**
-   * Whether a service that is not ready is far enough. One that was running must finish its update.
+   * Whether a service that is not ready yet meets a {@code depends_on} condition. A service that
+   * was already running must finish its update first.
    */
   private boolean meets(ServiceStep step, Dependency.Condition condition) {
     boolean startSuffices = condition == Dependency.Condition.STARTED;
@@ -423,7 +428,7 @@ public record Rollout(
   }
 
   /**
-   * Whether a step may begin while a service that it depends on is still monitored. A job never
+   * Whether a step may begin while a dependency is still in its monitoring period. A job never
    * does, because a rollback cannot undo its work, such as a migration.
    */
   private boolean mayOverlap(ServiceStep step, ServiceStep dependency) {
@@ -439,14 +444,14 @@ public record Rollout(
         && rolledOut.computeIfAbsent(dependency.id(), _ -> watch(dependency).isRolledOut());
   }
 
-  /** Whether the step changes a job, or a service of Compose that has run to its end before. */
+  /** Whether the step changes a job, or a Compose service that has run to completion before. */
   private static boolean runsOnce(ServiceStep step) {
     return step.specs().anyMatch(ServiceSpec::runsToCompletion)
         || Stream.of(step.from(), step.to())
             .anyMatch(it -> it != null && it.ending() == ServiceStep.Ending.COMPLETED);
   }
 
-  /** Returns the services that still have to give up a port or storage for this step. */
+  /** Returns the services that still have to release a port or storage for this step. */
   private Stream<String> holders(ServiceStep step) {
     return changes.services().stream()
         .filter(

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the next commands of a deployment. The way back has the same rules as the way there, except
- * that it notes a failure and goes on.
+ * Plans the next commands of a deployment. A rollback follows the same rules as the rollout, except
+ * that it records a failed step and continues.
  */
 final class RolloutPlan {
-  /** How long a new service that has failed stays, so that the leader can fetch its last output. */
+  /** How long a failed new service is kept, so that the leader can fetch its last output. */
   private static final Duration FOR_OUTPUT = Duration.ofSeconds(3);
 
   private final Rollout rollout;
@@ -64,13 +64,13 @@ final class RolloutPlan {
     return new Plan(orders, wakes.stream().min(Instant::compareTo).orElse(null));
   }
 
-  /** Plans these commands; returns whether there are none. */
+  /** Adds the commands to the plan; returns true if there are none. */
   private boolean noneOf(List<DeploymentOrder> due) {
     due.forEach(order -> add(order, rollout.lastTurn()));
     return due.isEmpty();
   }
 
-  /** Plans for the new cluster volumes; returns whether their drivers have created them all. */
+  /** Plans the new cluster volumes; returns whether their drivers have created them all. */
   private boolean volumes() {
     VolumeSteps volumes = new VolumeSteps(rollout.view(), rollout.changes());
     List<Readiness> awaited = volumes.awaited(deployment, rollout.now());
@@ -82,7 +82,7 @@ final class RolloutPlan {
     return failed.isEmpty() && noneOf(volumes.orders()) && awaited.isEmpty();
   }
 
-  /** Plans for the containers of a Compose project; returns whether it is done with them. */
+  /** Plans to stop or start a Compose project's containers; returns whether that is done. */
   private boolean containers(TakeOverSteps.Phase phase) {
     TakeOverSteps steps = new TakeOverSteps(rollout);
     if (steps.open(phase).isEmpty()) {
@@ -98,7 +98,7 @@ final class RolloutPlan {
         .completed().stream().<DeploymentOrder>map(DeploymentOrder.ToItself::new).toList();
   }
 
-  /** Plans for the services; returns whether the deployment is done with all of them. */
+  /** Plans the service steps; returns whether all of them have finished. */
   private boolean services() {
     List<Watched> watched = new ArrayList<>();
     List<ServiceStep> waiting = new ArrayList<>();
@@ -116,6 +116,7 @@ final class RolloutPlan {
     }
     List<ServiceStep> due =
         waiting.stream().filter(step -> rollout.awaited(step).isEmpty()).toList();
+    // A crash loop is not a failure yet while other services, which it may need, make progress.
     boolean helpMayCome =
         !due.isEmpty()
             || first(watched, State.STARTING).or(() -> first(watched, State.READY)).isPresent();
@@ -137,7 +138,10 @@ final class RolloutPlan {
     return all.stream().filter(each -> each.readiness().state() == state).findFirst();
   }
 
-  /** A step must not overwrite what its author has not seen, and whose rights were not checked. */
+  /**
+   * Fails a step whose service another request has changed, because the step would overwrite a
+   * change that its author has neither seen nor been authorized for.
+   */
   private Optional<Readiness> interference(ServiceStep step) {
     ServiceStep.Version from = step.from();
     return back || from == null
@@ -193,7 +197,7 @@ final class RolloutPlan {
         : lostData(step);
   }
 
-  /** A service that has come back without its data is not as it was. */
+  /** Returns a problem if a rollback has re-created the service without its data; else null. */
   private @Nullable String lostData(ServiceStep step) {
     boolean hasMoved =
         back

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link Readiness} of a service from its tasks. */
+/** Derives a service's {@link Readiness} from its tasks, after a deployment has changed it. */
 final class ServiceWatch {
   private static final int MOST_RESTARTS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ final class ServiceWatch {
   private final boolean allowsPending;
   private final List<SlotHistory> slots;
 
-  /** Looks at a service that exists, and has had this change. */
+  /** The service must exist. {@code change} is the deployment's change to it. */
   ServiceWatch(Rollout rollout, ServiceId id, Deployments.Applied change) {
     this.view = rollout.view();
     this.deployment = rollout.deployment();
@@ -58,7 +58,7 @@ final class ServiceWatch {
     this.id = id;
     this.change = change;
     this.service = view.service(id).orElseThrow().value();
-    // What waits for a job relies on its work, such as a migration.
+    // A job that others wait for must run, because they rely on its work, such as a migration.
     this.allowsPending =
         deployment.spec().allowPending()
             && !(service.spec().runsToCompletion()
@@ -67,14 +67,17 @@ final class ServiceWatch {
     this.slots = SlotHistory.of(view, id, _ -> true);
   }
 
-  /** Whether one of its containers has started since the change. */
+  /** Whether a container of the service has started since the change. */
   boolean hasStarted() {
     return tasks()
         .filter(this::isRecent)
         .anyMatch(task -> hasProcess(task) || task.runningAt() != null);
   }
 
-  /** A task is starting before its engine has begun, and what depends on it may not try twice. */
+  /**
+   * Whether the container has a process. STARTING alone is too early, because the engine may not
+   * have started the container yet, and a dependent service may not retry.
+   */
   private static boolean hasProcess(Task task) {
     ContainerStatus container = task.status().containerStatus();
     return isContainerStarting(task) && container != null && container.pid() != 0;
@@ -94,7 +97,7 @@ final class ServiceWatch {
         .orElseGet(() -> service.spec().runsToCompletion() ? ofJob() : ofService());
   }
 
-  /** A scheduled job may run for hours, so its run is watched only for the monitoring time. */
+  /** Watches a scheduled job only for the monitoring period, because its run may take hours. */
   Readiness ofFirstRun() {
     Readiness run = readiness();
     Instant until =
@@ -112,7 +115,7 @@ final class ServiceWatch {
         : is(State.READY, "its first run goes on");
   }
 
-  /** Returns what counts against it even if it has been ready. */
+  /** Returns a failure that counts even after the service was ready: a failed update or crashes. */
   Optional<Readiness> relapse() {
     UpdateStatus status = service.updateStatus();
     String why =
@@ -162,8 +165,8 @@ final class ServiceWatch {
   }
 
   /**
-   * Whether the change has been made in all slots and their new tasks serve, so that at most the
-   * monitoring period remains. A service whose new tasks have had to restart does not count.
+   * Whether all slots have been updated and their new tasks serve, so that at most the monitoring
+   * period remains. False until the service is ready if one of its new tasks has failed.
    */
   boolean isRolledOut() {
     return switch (readiness().state()) {
@@ -179,7 +182,7 @@ final class ServiceWatch {
         && isPlanned();
   }
 
-  /** Whether the planner of the service has nothing left to do. */
+  /** Whether the service's planner has no commands left to issue. */
   private boolean isPlanned() {
     return new ServicePlanner(() -> new TaskId("trial"), limits)
         .plan(view, id, now)
@@ -226,7 +229,7 @@ final class ServiceWatch {
         .orElseGet(() -> is(State.READY, counts()));
   }
 
-  /** Describes an update whose tasks all serve, with the status only if that tells something. */
+  /** Describes an update whose tasks all serve, with its status only if that adds information. */
   private String updateWords() {
     String status = Objects.requireNonNull(service.updateStatus()).words();
     if (service.awaitsPromotion()) {
@@ -238,7 +241,10 @@ final class ServiceWatch {
     return status.equals(UpdateStatus.IN_PROGRESS) ? counts() : counts() + "; " + status;
   }
 
-  /** Whether it ended unplanned without a successor. A global slot may have gone with its node. */
+  /**
+   * Whether the task ended unexpectedly and is not replaced. A global task that was lost with its
+   * node does not count, because its slot may be gone too.
+   */
   private boolean leavesSlotEmpty(Task task) {
     return isRecent(task)
         && !task.isWanted()
@@ -249,7 +255,7 @@ final class ServiceWatch {
         };
   }
 
-  /** When a task will have run for the monitoring time. */
+  /** Returns when the task will have run for the monitoring period. */
   private Instant provenAt(Task task) {
     UpdateConfig config = service.spec().updateConfig();
     Duration monitor = config == null ? UpdateConfig.DEFAULT_MONITOR : config.monitorOrDefault();
@@ -257,11 +263,13 @@ final class ServiceWatch {
     if (since == null) {
       return Instant.MAX;
     }
-    boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled(); // which has watched it
+    // The update has already monitored such a task.
+    boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled();
     if (!isRecent(task)) {
       return task.replaces() == null
           ? Instant.MIN
-          : since.plus(UpdateConfig.DEFAULT_MONITOR); // It may be in a crash loop.
+          // An older task that replaces another may be in a crash loop.
+          : since.plus(UpdateConfig.DEFAULT_MONITOR);
     }
     return isOfUpdate ? Instant.MIN : since.plus(monitor);
   }
@@ -288,7 +296,7 @@ final class ServiceWatch {
                         obstacle())));
   }
 
-  /** A restart that is not due before the timeout counts as a failure at once. */
+  /** Fails the service immediately if a failed task's restart is not due before the timeout. */
   private Optional<Readiness> lateRestart() {
     return starting()
         .filter(task -> isRecent(task) && lastFailure().isPresent())
@@ -318,7 +326,7 @@ final class ServiceWatch {
         .orElse(null);
   }
 
-  /** Until when each task may recover that keeps running although its health check fails. */
+  /** Returns the recovery deadline of each task that keeps running with a failing health check. */
   private Stream<Instant> failingChecks() {
     return wanted()
         .filter(task -> task.status().failsCheck() && isCurrent(task))
@@ -329,7 +337,10 @@ final class ServiceWatch {
     return allowsPending && !service.awaitsPromotion() && wanted().anyMatch(Task::lacksNode);
   }
 
-  /** The most restarts of a slot since the deployment last got on, which may have been the cure. */
+  /**
+   * Returns the highest number of restarts in one slot since the deployment last made progress.
+   * Earlier restarts do not count, because that progress may have fixed their cause.
+   */
   private long restarts() {
     Instant since =
         deployment.updatedAt().isAfter(change.time()) ? deployment.updatedAt() : change.time();
@@ -346,12 +357,12 @@ final class ServiceWatch {
     return policy.attemptLimit() > 0 && Objects.requireNonNullElse(policy.window(), 0L) == 0;
   }
 
-  /** An update takes any early end for a failure, also that of a program which is meant to end. */
+  /** Whether all tasks exited as intended. An update mistakes that for a failure, and pauses. */
   private boolean runsOnlyOnce() {
     return !slots.isEmpty() && newest().allMatch(task -> hasDoneItsWork(task) && isCurrent(task));
   }
 
-  /** Whether it has ended well as it is meant to, or waits to repeat one that has. */
+  /** Whether the task exited as intended, or is waiting to repeat a periodic run that did. */
   private boolean hasDoneItsWork(Task task) {
     if (task.outcome() == TaskOutcome.COMPLETED) {
       return !task.hasFailed(service.spec());
@@ -363,7 +374,7 @@ final class ServiceWatch {
             .isPresent();
   }
 
-  /** The task that stands for each slot. */
+  /** Returns the current task of each slot. */
   private Stream<Task> newest() {
     return slots.stream().map(slot -> slot.current().task());
   }
@@ -400,12 +411,12 @@ final class ServiceWatch {
             replacesTasks() ? "replaced" : "are up");
   }
 
-  /** Whether the change replaces tasks. The old ones serve meanwhile, but are not counted. */
+  /** Whether the change replaces tasks, in which case the progress message omits the old ones. */
   private boolean replacesTasks() {
     return wanted().anyMatch(task -> !isCurrent(task) || (isRecent(task) && task.isMadeByUpdate()));
   }
 
-  /** The words of canaries and of an update may have the error already. */
+  /** Appends the error, unless the message (of canaries or an update) already contains it. */
   private static String with(String words, String error) {
     return words.contains(error) ? words : words + " (" + error + ")";
   }

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The commands that a deployment still owes to networks, secrets and configs. */
+/** Finds a deployment's outstanding commands for networks and payloads (secrets and configs). */
 public final class SharedSteps {
   private SharedSteps() {}
 
-  /** Returns those that come before the services. */
+  /** Returns the creations and label updates, which come before the services. */
   public static List<DeploymentOrder> first(
       SwarmView view, StackChanges changes, Predicate<String> isGivenUp) {
     return Stream.concat(
@@ -55,7 +55,7 @@ public final class SharedSteps {
         .map(held -> new UpdatePayload(step.to(), held.revision()));
   }
 
-  /** Returns those that come after the services. */
+  /** Returns the removals, which come after the services. */
   static List<DeploymentOrder> last(
       SwarmView view, StackChanges changes, Predicate<String> isGivenUp) {
     return changes.removals().stream()
@@ -69,7 +69,7 @@ public final class SharedSteps {
         .toList();
   }
 
-  /** See {@link io.skep.entity.deployment.DeploymentEvent.DeploymentEnded#discarded}. */
+  /** Returns the persistence IDs of absent new payloads, so that their keys are destroyed. */
   static List<String> discarded(SwarmView view, StackChanges changes) {
     return changes.created().stream()
         .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
@@ -81,7 +81,7 @@ public final class SharedSteps {
     return !view.isGone(object.persistenceId());
   }
 
-  /** Returns the secret or config, if it is one and exists. */
+  /** Returns the secret or config; empty if it does not exist, or the object is of another kind. */
   public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
     return view.shared().payload(object.kind(), object.id());
   }

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tasks that may still write to storage which their service has given up, as those of a removed
- * service do until they have stopped. No step of the deployment need know of them.
+ * Finds the tasks that may still write to storage which their service no longer mounts, such as the
+ * stopping tasks of a removed service. Their service need not be part of the deployment.
  */
 record Stragglers(SwarmView view, StackChanges changes) {
-  /** Returns those of removed services and of the stack's own. */
+  /** Returns such tasks of all removed services, and of the deployment's own services. */
   Stream<TaskId> all() {
     Set<ServiceId> own =
         changes.services().stream().map(ServiceStep::id).collect(Collectors.toSet());
@@ -27,7 +27,7 @@ record Stragglers(SwarmView view, StackChanges changes) {
         .filter(id -> Holdings.isAlive(view, task(id)) && givenUp(task(id)).findAny().isPresent());
   }
 
-  /** Returns the names of the services whose tasks have storage that this step takes. */
+  /** Returns the names of the services whose tasks still use storage that this step acquires. */
   List<String> before(ServiceStep step) {
     Set<String> taken = Holdings.takenStorage(step);
     return taken.isEmpty()

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The containers of a Compose project in a deployment. All of them stop before any service changes,
- * as the two cannot reach each other, and they start again only after the services' own have ended.
+ * Stops and starts the containers of a Compose project that a deployment takes over. All of them
+ * stop before any service changes, because they and the stack's tasks cannot reach each other. In a
+ * rollback or undo, they start again only after the stack's tasks have ended.
  *
- * <p>The log has the beginning of each phase, so a new leader and the way back know which
+ * <p>The start of each phase is recorded in the log, so that a new leader and a rollback know which
  * containers may have been touched.
  */
 public record TakeOverSteps(Rollout rollout) {
-  /** The two things that happen to containers. */
   public enum Phase {
     STOP("the order to stop the Compose project"),
     START("the order to start the Compose project");
@@ -34,15 +34,16 @@ public record TakeOverSteps(Rollout rollout) {
   }
 
   /**
-   * What a node must do now.
+   * A request to a node to stop or start a container.
    *
-   * @param stop also before a start, if an order to stop may still be at work in the engine
-   * @param awaitsHealth whether others wait for the container to become healthy
+   * @param stop also set before a start if an earlier stop may still be running in the engine
+   * @param restart the restart policy to set
+   * @param awaitsHealth whether other containers wait for this one to become healthy
    */
   public record Call(
       ContainerStep container, boolean stop, boolean start, String restart, boolean awaitsHealth) {}
 
-  /** Returns the calls that are due. */
+  /** Returns the requests to send now. */
   public List<Call> calls() {
     if (deployment().stopsShort()) {
       return List.of();
@@ -54,8 +55,8 @@ public record TakeOverSteps(Rollout rollout) {
   }
 
   /**
-   * Returns a restart policy with which the container stays stopped over a reboot. With {@code
-   * unless-stopped}, it is restarted again once the user goes back with {@code docker compose up}.
+   * Returns a restart policy that keeps the container stopped across a reboot. {@code
+   * unless-stopped} resumes restarts once the user goes back with {@code docker compose up}.
    */
   private static String restingPolicy(ContainerStep container) {
     return container.running() && container.restart().matches("always|unless-stopped")
@@ -72,11 +73,7 @@ public record TakeOverSteps(Rollout rollout) {
         all(Phase.START).stream().anyMatch(other -> waitsFor(Phase.START, other, container)));
   }
 
-  /**
-   * Returns what records the end of a call.
-   *
-   * @param error empty if it has succeeded
-   */
+  /** Returns the command that records a request's result. {@code error} is empty on success. */
   public DeploymentCommand ended(ContainerStep container, String error) {
     return error.isEmpty() || isBack()
         ? new FinishStep(
@@ -84,17 +81,17 @@ public record TakeOverSteps(Rollout rollout) {
         : new FailDeployment(new DeploymentFailed(container.words() + ": " + error, null));
   }
 
-  /** Returns the index of the event that has set the deployment's direction. */
+  /** Returns the log index of the deployment's start or, in a rollback, of its failure. */
   public long version() {
     return rollout.lastTurn();
   }
 
-  /** Returns the containers that the deployment is not done with. */
+  /** Returns the containers that have not finished the phase. */
   List<ContainerStep> open(Phase phase) {
     return all(phase).stream().filter(each -> !rollout.isFinished(each.words())).toList();
   }
 
-  /** Returns what the plan must record for a phase that has open containers; empty for nothing. */
+  /** Returns the commands that record the start or the timeout of an unfinished phase. */
   List<DeploymentCommand> notes(Phase phase) {
     if (!rollout.now().isBefore(deadline())) {
       String why =
@@ -111,10 +108,7 @@ public record TakeOverSteps(Rollout rollout) {
         : List.of(new FinishStep(new StepFinished(phase.step, isBack(), null)));
   }
 
-  /**
-   * Returns what finishes the containers that must not start again: their program runs once, and
-   * the service that is about to be removed has completed it.
-   */
+  /** Returns commands that skip restarting run-once containers whose service has completed. */
   List<DeploymentCommand> completed() {
     return open(Phase.START).stream()
         .filter(each -> each.restart().matches("no|on-failure.*"))
@@ -136,7 +130,7 @@ public record TakeOverSteps(Rollout rollout) {
             .isPresent();
   }
 
-  /** Returns when the deployment gives up on its open containers. */
+  /** Returns when the deployment stops waiting for its pending containers. */
   Instant deadline() {
     return deployment().updatedAt().plusSeconds(deployment().spec().timeoutSeconds());
   }
@@ -167,7 +161,7 @@ public record TakeOverSteps(Rollout rollout) {
         : one.needs().contains(other.service());
   }
 
-  /** The way back leaves out the containers whose turn had not come. */
+  /** Returns the phase's containers. A rollback omits those that the rollout had not reached. */
   private List<ContainerStep> all(Phase phase) {
     List<ContainerStep> all =
         phase == Phase.STOP ? rollout.changes().stops() : rollout.changes().starts();

@@ -29,18 +29,13 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import org.jspecify.annotations.Nullable;
 
-/** Decides on the commands of a deployment in a copy of the view, by the swarm's own rules. */
+/** Simulates a deployment's command on a copy of the view, with the real rules and deciders. */
 public final class TrialOrders {
   private TrialOrders() {}
 
-  /**
-   * What a command has led to.
-   *
-   * @param refusal null if it was carried out
-   */
+  /** The view after the command, and the rejection, which is null if the command was accepted. */
   public record Tried(SwarmView view, @Nullable Rejection refusal) {}
 
-  /** Tries a command of this deployment. */
   public static Tried of(SwarmView view, DeploymentId id, DeploymentOrder order, Meta meta) {
     return switch (order) {
       case DeploymentOrder.ToItself to ->

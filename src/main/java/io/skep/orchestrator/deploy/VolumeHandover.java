@@ -11,11 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster volumes that one service of a deployment gives up, and that another can use only
- * afterwards. Unlike {@link Holdings}, this counts readers, and the volumes behind a group.
+ * Finds the cluster volumes that one service of a deployment (the giver) releases, and that another
+ * (the taker) can use only afterwards. Unlike {@link Holdings}, this also counts read-only mounts,
+ * and the volumes that a group mount selects.
  */
 public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep taker) {
-  /** Returns them, by name. */
+  /** Returns the volumes that are handed over. */
   public List<VolumeId> volumes() {
     Volumes all = view.shared().volumes();
     return mounts(giver.from())
@@ -37,7 +38,7 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
                         || !volume.mode().allows(each.writes(), old.writes()));
   }
 
-  /** Whether a task of the giver that should run has one of them. */
+  /** Whether a runnable task of the giver still uses one of these volumes. */
   boolean isHeld() {
     return volumes().stream()
         .flatMap(id -> view.shared().volumes().usersOf(id).stream())

@@ -19,18 +19,16 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The cluster volumes that a deployment brings. No service changes before drivers have made them.
- */
+/** Creates a deployment's cluster volumes. No service changes until the drivers have done so. */
 public record VolumeSteps(SwarmView view, StackChanges changes) {
-  /** How long a driver's error may last, as the next attempt may succeed. */
+  /** How long a driver's error is tolerated, because the next attempt may succeed. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /** Errors that only say that the driver is still at work. */
+  /** Matches errors that only mean that the driver is still working. */
   private static final Pattern SLOW =
       Pattern.compile(" in time$|\\((ABORTED|DEADLINE_EXCEEDED)\\)");
 
-  /** Returns the commands for those that the swarm does not have yet. */
+  /** Returns the commands that create the volumes which the swarm does not have yet. */
   public List<DeploymentOrder> orders() {
     return changes.volumes().stream()
         .filter(each -> view.shared().volumes().get(each.id()).isEmpty())
@@ -38,7 +36,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
         .toList();
   }
 
-  /** Returns the names of those that exist. They stay, however the deployment ends. */
+  /** Returns the names of the volumes that exist. They stay, however the deployment ends. */
   public List<String> existing() {
     return recorded().map(Versioned::value).filter(Volume::listed).map(Volume::name).toList();
   }
@@ -48,7 +46,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
         .flatMap(each -> Stream.ofNullable(view.shared().volumes().all().get(each.id())));
   }
 
-  /** Returns how those are doing that their drivers have yet to create. */
+  /** Returns the readiness of each volume that its driver has not created yet. */
   List<Readiness> awaited(Deployment deployment, Instant now) {
     return recorded()
         .filter(each -> each.value().info() == null)
@@ -80,7 +78,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
         null);
   }
 
-  /** Returns the view as if each driver had made its volume where that is required to be. */
+  /** Returns the view as if the drivers had created each volume in its requisite topology. */
   public SwarmView assumeCreated(Meta meta) {
     TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
     for (StackChanges.NewVolume each : changes.volumes()) {
@@ -96,7 +94,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
     return swarm.view();
   }
 
-  /** Whether it is a secret that the driver of a volume gets, and so stays with that. */
+  /** Whether the object is a secret that a volume's driver uses, and so must not be removed. */
   public static boolean needs(SwarmView view, StackChanges.SharedObject object) {
     return object.kind() == EntityKind.SECRET
         && view.shared().volumes().all().values().stream()

@@ -1,4 +1,4 @@
-/** Carries out deployments, and takes them back. Pure. */
+/** Pure logic that plans the commands of stack deployments and of their rollbacks. */
 @NullMarked
 package io.skep.orchestrator.deploy;
 

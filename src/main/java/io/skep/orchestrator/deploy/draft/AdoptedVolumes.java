@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Gives a service the anonymous volumes of the containers before it: those of a Compose project, or
- * its own from before it kept such volumes.
+ * Labels a service so that it reuses the anonymous volumes of earlier containers: those of a
+ * Compose project that it takes over, or its own from before it was set to keep such volumes.
  */
 record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  /** Whether a step lets an existing service keep its anonymous volumes. */
+  /** Whether the step makes an existing service start keeping its anonymous volumes. */
   static boolean beginsToKeep(ServiceStep step) {
     return step.specs()
         .map(spec -> AnonymousVolumes.areKept(spec.labels()))
@@ -96,7 +96,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
         .toList();
   }
 
-  /** A node that is down has lost its tasks anyway, but one that is only slow has their data. */
+  /** Reports nodes that are up but did not respond, because their tasks' volumes would be lost. */
   private void requireAnswers(ServiceStep step, ServiceSpec spec) {
     List<NodeId> slow =
         nodes.silent(

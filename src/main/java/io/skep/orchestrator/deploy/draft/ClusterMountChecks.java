@@ -17,18 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds cluster mounts without a volume, and says what becomes of the volumes that services give
- * up.
- *
- * @param view has the volumes that the deployment creates
+ * Checks a deployment's cluster volume mounts against a view that includes its new volumes. Refuses
+ * a mount that matches no volume, and warns about volumes that a service (the giver) stops mounting
+ * or hands to another (the taker).
  */
 record ClusterMountChecks(
     SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
-  /**
-   * Adds the findings.
-   *
-   * @param remedy for a volume that is missing
-   */
+  /** Adds the warnings and problems. {@code remedy} is the advice for a missing volume. */
   void check(String stack, String remedy) {
     for (ServiceStep step : steps) {
       for (ClusterMount mount : VolumeHandover.mounts(step.to()).toList()) {
@@ -47,7 +42,7 @@ record ClusterMountChecks(
     return all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow()).toList();
   }
 
-  /** Groups get no prefix, so two stacks from one file have the same. */
+  /** Warns if the group has volumes of another stack, because group names get no stack prefix. */
   private void strangers(String stack, ServiceStep step, ClusterMount mount) {
     selected(mount).stream()
         .flatMap(volume -> Stream.ofNullable(volume.spec().labels().get(StackSpec.NAMESPACE)))
@@ -90,7 +85,10 @@ record ClusterMountChecks(
     }
   }
 
-  /** A volume remembers its slot by the service's name, and a new slot prefers an unused one. */
+  /**
+   * Checks a group that passes between services. A volume is reserved for a slot (its keeper) by
+   * service name, so the taker's slots count as new, and would prefer unused volumes.
+   */
   private void passedGroup(ClusterMount mount, ServiceStep giver, ServiceStep taker) {
     List<Volume> members = selected(mount);
     String kept =

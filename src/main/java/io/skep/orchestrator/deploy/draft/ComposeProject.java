@@ -25,9 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The containers that Compose has made from a stack's files.
- *
- * @param all those of one project, on any node
+ * All containers, on any node, that Docker Compose has created from a stack's files. Checks that
+ * the stack does not run beside them or lose their data, and lists those to stop in a takeover.
  */
 record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Placed> all) {
   static final String OTHER_PROJECT = "if this is another project, set COMPOSE_PROJECT_NAME=%s";
@@ -51,7 +50,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         containers.stream().filter(each -> each.container().project().equals(name)).toList());
   }
 
-  /** Returns the containers whose place a service takes. */
+  /** Returns the containers that the step's service replaces. */
   List<Placed> of(ServiceStep step) {
     if (step.action() == ServiceStep.Action.REMOVE) {
       return List.of();
@@ -62,7 +61,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
                 it ->
                     step.name().equals(ComposeService.fullName(stack(), it.container().service())))
             .toList();
-    // The same project may run on other hosts too, which constraints keep out of the stack.
+    // The project may also run on hosts that the service's constraints exclude; ignore those.
     Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(plan.spec(step));
     List<Placed> near = own.stream().filter(each -> eligible.contains(each.node())).toList();
     List<Placed> meant = near.isEmpty() ? own : near;
@@ -70,12 +69,11 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
     return meant.stream().filter(each -> live.isEmpty() || live.contains(each.node())).toList();
   }
 
-  /** Whether a container is one whose place a service takes. */
   boolean includes(Placed container) {
     return steps().stream().anyMatch(step -> of(step).contains(container));
   }
 
-  /** Returns the anonymous volumes of a container that a new service would go on with. */
+  /** Returns the container's anonymous volumes that a new service would reuse. */
   List<Mounted> anonymous(ServiceStep step, FoundContainer container) {
     if (step.action() != ServiceStep.Action.CREATE
         || plan.spec(step)
@@ -93,7 +91,6 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         .toList();
   }
 
-  /** Returns the containers to stop. */
   List<ContainerStep> stops() {
     return steps().stream()
         .filter(_ -> plan.takesOver())
@@ -117,7 +114,6 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         container.restart());
   }
 
-  /** Adds the findings. */
   void check() {
     steps().forEach(step -> of(step).forEach(each -> checkMounts(step, each)));
     if (plan.takesOver()) {
@@ -191,7 +187,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
     }
   }
 
-  /** Compose 1 joins the parts of a name with underscores, and a stack may have another name. */
+  /**
+   * Warns if the old container's name will not resolve to the task, because Compose 1 joins names
+   * with underscores, or because the stack's name differs from the project's.
+   */
   private void checkName(ServiceStep step, FoundContainer old) {
     ServiceSpec spec = plan.spec(step);
     TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
@@ -210,8 +209,8 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
   }
 
   /**
-   * The stack starts from the images, so only what is in volumes and directories comes along. The
-   * advice has the container's ID, as its name will mean the task.
+   * Warns of files outside of volumes and bind mounts, which the stack does not get. The advice
+   * uses the container's ID, because its name will refer to the task.
    */
   private void checkOwnFiles(Placed placed) {
     FoundContainer container = placed.container();
@@ -233,7 +232,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
             .formatted(String.join(", ", files.paths()), more > 0 ? " and " + more + " more" : "");
   }
 
-  /** Another name of the project, or another directory, gives the same files other mounts. */
+  /**
+   * Refuses a mount that would start empty where the old container has data, as happens when the
+   * same files are deployed under another project name or from another directory.
+   */
   private void checkMounts(ServiceStep step, Placed placed) {
     ServiceSpec spec = plan.spec(step);
     boolean isRenamed = !placed.container().project().equals(stack());

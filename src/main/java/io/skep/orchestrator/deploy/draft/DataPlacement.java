@@ -24,17 +24,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Sends the services that begin to mount storage to the node that has it, by {@link DataHosts}.
- * Under Compose all services see the same files, so those that share storage get the same node. A
- * service that is taken over stays with its project, whose host may have the only copy of its
- * image.
+ * Pins each service that starts mounting a volume or host path to the node that has it, with the
+ * {@link DataHosts} label. Under Compose all services see the same files, so services that share
+ * storage get the same node. A service that is taken over stays on its Compose project's host,
+ * which may have the only copy of its image.
  */
 record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
   private static final String CHOOSE =
       "name the node with the label %s, or set %s=freely if any will do"
           .formatted(DataHosts.LABEL, DataPolicy.LABEL);
 
-  /** Returns the steps with the labels that they need. */
+  /** Returns the steps with the label added where it is needed. */
   List<ServiceStep> placed(List<ServiceStep> steps) {
     Map<String, NodeId> hosts = new HashMap<>();
     for (List<ServiceStep> group : data().groups(steps)) {
@@ -55,7 +55,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
         .toList();
   }
 
-  /** Returns the node for the movers; empty if they need none, or if there is a problem. */
+  /** Returns the node for the group's services to place; empty if none is needed or none fits. */
   private Optional<NodeId> host(List<ServiceStep> group, List<ServiceStep> movers) {
     String who = movers.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
     Set<NodeId> eligible = data().eligible(group);
@@ -80,7 +80,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
       candidates.retainAll(composed);
     }
     if (eligible.isEmpty()) {
-      return Optional.empty(); // The forecast says why no node fits.
+      return Optional.empty(); // The deployment's simulation reports why no node fits.
     }
     if (candidates.isEmpty()) {
       if (!isChosen(movers) || !fixed.isEmpty()) {
@@ -101,7 +101,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
           : Optional.empty();
     }
     if (composed.isEmpty() && !data().isOfCompose(found)) {
-      // What was found may be an old copy. Paths beside the files belong to them.
+      // The data found may be stale, unless it is a path in the project's directory.
       requireAnswers(
           who,
           storage.stream().filter(it -> it.writable() && !isBesideFiles(it)).toList(),
@@ -133,7 +133,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
           ? Optional.empty()
           : preferred(candidates, who);
     }
-    // A path that each node has is on a shared file system, or part of how the hosts are set up.
+    // A path that every node has is on a shared file system, or part of the hosts' setup.
     List<Storage> unclear =
         found.stream()
             .filter(
@@ -166,7 +166,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
                 composed.isEmpty() ? "" : "Compose has run it on " + nodes.names(composed))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
-    // A user who has named the node may know better, unless something must exist there.
+    // Only warn if the user has chosen the node, and it can create the missing storage.
     boolean isMeant = isChosen(movers) && found.stream().allMatch(Storage::created);
     remarks.refuseIf(
         (plan.isCompose() || !composed.isEmpty() || data().isOfCompose(found))
@@ -186,7 +186,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     return plan.isRelative(storage.source()) && !data().having(storage).isEmpty();
   }
 
-  /** The data may be on a node that has not answered. */
+  /** Reports eligible nodes that did not respond, because they may have the data. */
   private void requireAnswers(String who, List<Storage> storage, Set<NodeId> eligible) {
     List<NodeId> silent = nodes.silent(eligible);
     List<String> unknown =
@@ -200,7 +200,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     }
   }
 
-  /** Prefers the node on which Compose would run, and gives the same answer each time. */
+  /** Picks a node deterministically, preferring the one on which Compose would run. */
   private Optional<NodeId> preferred(Set<NodeId> candidates, String who) {
     Set<NodeId> withFiles = nodes.answers().nodesWith(plan.origin().directory());
     return candidates.stream()
@@ -245,7 +245,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
             && (!AnonymousVolumes.adopted(plan.spec(step).labels()).isEmpty() || stays(step)));
   }
 
-  /** Whether it takes the place of containers, and its file does not send it elsewhere. */
+  /** Whether the service replaces Compose containers on one node, and may run on that node. */
   private boolean stays(ServiceStep step) {
     Set<NodeId> composed = ComposeProject.nodesOf(project.of(step));
     return plan.takesOver()
@@ -255,7 +255,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
         && !isSpread(List.of(step));
   }
 
-  /** Returns the nodes to which a service is tied already: by its slots' homes, or by its label. */
+  /** Returns the nodes to which the service is already tied by its slots' volumes or its label. */
   private Set<NodeId> fixed(ServiceStep step) {
     ServiceSpec spec = plan.spec(step);
     Set<NodeId> homes =
@@ -270,7 +270,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
         : homes;
   }
 
-  /** Whether it was removed and returns to its homes, which its further slots would not share. */
+  /** Whether a removed service returns to its volumes, and any extra slots must join them. */
   private boolean isBack(ServiceStep step, List<ServiceStep> group) {
     return step.action() == ServiceStep.Action.CREATE
         && plan.isCompose()
@@ -283,7 +283,7 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
     return movers.stream().anyMatch(step -> plan.spec(step).label(DataHosts.LABEL).isPresent());
   }
 
-  /** Whether the scheduler would not keep them with their storage by itself. */
+  /** Whether the scheduler alone would not keep the services on the node with their storage. */
   private boolean sharesOrBinds(List<ServiceStep> group, List<Storage> storage) {
     return group.size() > 1
         || !isSingle(group.getFirst())

@@ -39,8 +39,8 @@ final class DeclaredSpec {
   }
 
   /**
-   * Adds what no file says: the digest and the platforms of the image, and the count of forced
-   * updates. Without an answer from the registry, an image that keeps its name keeps the rest too.
+   * Adds what the files do not specify: the image's digest and platforms, and the force-update
+   * counter. If the registry gave no answer, an unchanged image name keeps its current digest.
    */
   static ServiceSpec completed(
       ServiceSpec declared,
@@ -69,13 +69,13 @@ final class DeclaredSpec {
             resolved.platforms());
   }
 
-  /** Whether a service has an image with this familiar name, pinned or not. */
+  /** Whether the service's image has this familiar (short) name, ignoring any digest or pin. */
   static boolean isNamed(ServiceSpec present, String name) {
     return (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
         || PinnedImage.of(present.image()).filter(image -> image.isNamed(name)).isPresent();
   }
 
-  /** Keeps the labels by which an earlier plan has tied the service to its data. */
+  /** Carries over the labels by which an earlier deployment tied the service to its data. */
   private static ServiceSpec withDataOf(ServiceSpec present, ServiceSpec declared) {
     ServiceSpec spec = AnonymousVolumes.keptIn(declared, present);
     String hosts = present.label(DataHosts.LABEL).orElse(null);
@@ -84,9 +84,7 @@ final class DeclaredSpec {
         : spec.withLabel(DataHosts.LABEL, hosts);
   }
 
-  /**
-   * Keeps the order of the same ports. Docker's clients differ in it, which would replace tasks.
-   */
+  /** Keeps the current port order, because clients differ in it and a change replaces tasks. */
   static ServiceSpec inOrderOf(ServiceSpec present, ServiceSpec spec) {
     EndpointSpec was = present.endpointSpec();
     EndpointSpec next = spec.endpointSpec();
@@ -108,7 +106,7 @@ final class DeclaredSpec {
         : spec;
   }
 
-  /** Whether two specs differ at most in what replaces no task, such as the number of replicas. */
+  /** Whether the specs differ only in fields that replace no task, such as the replica count. */
   static boolean hasSameTasks(ServiceSpec one, ServiceSpec other) {
     return task(one).equals(task(other))
         && Objects.equals(one.endpointSpec(), other.endpointSpec());
@@ -125,7 +123,7 @@ final class DeclaredSpec {
                         was.constraints(), was.preferences(), was.maxReplicas(), platforms)));
   }
 
-  /** Returns the targets of mounts that the managers accept, and every node rejects. */
+  /** Returns the relative mount targets, which managers accept but every node rejects. */
   static Stream<String> relativeTargets(ServiceSpec spec) {
     return Holdings.mounts(task(spec))
         .map(mount -> String.valueOf(mount.target()))
@@ -140,11 +138,7 @@ final class DeclaredSpec {
     return requireNonNull(spec.taskTemplate());
   }
 
-  /**
-   * Lets the spec refer to secrets and configs by id.
-   *
-   * @param missing is told the kind and name of each one that does not exist
-   */
+  /** Fills in the IDs of secrets and configs. Reports each unknown one to {@code missing}. */
   static ServiceSpec linked(
       ServiceSpec spec,
       BiFunction<EntityKind, String, Optional<SharedObject>> objects,

@@ -20,15 +20,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Compares the cluster volumes of a stack's files with the swarm. One that exists stays as it is.
- */
+/** Compares the cluster volumes in a stack's files with the swarm. Existing ones never change. */
 record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> problems) {
-  /**
-   * Returns those that drivers have to create.
-   *
-   * @param secrets finds the secret for a name in the files
-   */
+  /** Returns the volumes to create. {@code secrets} looks up a secret by its name in the files. */
   List<StackChanges.NewVolume> missing(
       StackSpec stack,
       Function<String, Optional<StackChanges.SharedObject>> secrets,
@@ -69,9 +63,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
                 .toList()));
   }
 
-  /**
-   * Adds the findings about a volume that exists; returns whether its driver has yet to make it.
-   */
+  /** Checks an existing volume, and returns whether its driver has yet to create it. */
   private boolean isAwaited(VolumeSpec spec, Volume volume) {
     String name = volume.name();
     String differences = String.join(", ", VolumeDifferences.between(volume.spec(), spec));
@@ -114,9 +106,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
     return found;
   }
 
-  /**
-   * Says which of the stack's volumes a pruning leaves, although the files have no use for them.
-   */
+  /** Warns of the stack's volumes that the files no longer use, which {@code --prune} keeps. */
   void announceOrphans(StackSpec stack) {
     for (VolumeId id : new TreeMap<>(view.shared().volumes().names()).values()) {
       VolumeSpec spec = view.shared().volumes().get(id).orElseThrow().spec();

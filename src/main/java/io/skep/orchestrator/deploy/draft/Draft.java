@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deployment that has not started.
+ * A deployment that has been planned but not started.
  *
- * @param view the swarm, with the networks, secrets, configs and volumes that it would create
- * @param compared the secrets and configs whose content was compared with that of the stack
- * @param problems why it cannot start; the changes then lack the objects concerned
- * @param reading null if no files were read
+ * @param view the swarm plus the networks, secrets, configs and volumes that the draft creates
+ * @param compared the existing secrets and configs whose content was compared with the stack's
+ * @param problems why the deployment cannot start; the changes then omit the affected objects
+ * @param reading whether the files were read as Compose or stack files; null without files
  */
 public record Draft(
     DeploymentSpec spec,
@@ -38,7 +38,6 @@ public record Draft(
     @Nullable StackReading reading) {
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** Creates one that knows of no files. */
   public Draft(
       DeploymentSpec spec,
       StackChanges changes,
@@ -49,7 +48,6 @@ public record Draft(
     this(spec, changes, view, compared, warnings, problems, null);
   }
 
-  /** Returns it without some of its warnings. */
   Draft without(Predicate<String> warning) {
     return new Draft(
         spec,
@@ -61,7 +59,7 @@ public record Draft(
         reading);
   }
 
-  /** Returns the event that starts it. */
+  /** Returns the event that starts the deployment, with the labels common to all its services. */
   public DeploymentStarted started() {
     Map<String, String> common =
         changes.services().stream()
@@ -81,8 +79,8 @@ public record Draft(
   }
 
   /**
-   * Identifies what it would do, so that what is carried out is what was shown, allowed and
-   * approved. It does not depend on the ids of new objects, on contents, or on scalings.
+   * Returns a hash of the changes, to verify that what runs is what was shown and approved. It
+   * ignores the IDs of new objects, the content of secrets and configs, and autoscaling.
    */
   public String fingerprint() {
     List<String> lines = new ArrayList<>(problems);

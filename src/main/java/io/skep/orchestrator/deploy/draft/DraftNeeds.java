@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rights that a deployment takes: those of the single requests that would do the same. */
+/** Computes the permissions for a deployment: those that the equivalent API requests need. */
 public final class DraftNeeds {
-  /** What {@code docker stop} and {@code docker start} need. */
+  /** The permission that {@code docker stop} and {@code docker start} need. */
   public static final Action TO_TAKE_OVER = new Action(Verb.UPDATE, Kind.CONTAINER);
 
   private final SwarmView view;
@@ -43,14 +43,13 @@ public final class DraftNeeds {
   }
 
   /**
-   * Returns the actions, each with the name of the object for whose sake it is needed.
-   *
-   * @param references those of the draft's view
+   * Returns the required permissions, each with the name of the object that needs it. The
+   * references must be built from the draft's view.
    */
   public static Map<Action, String> of(Draft draft, References references) {
     DraftNeeds all = new DraftNeeds(draft.view());
     StackChanges changes = draft.changes();
-    // First, as the others would tell whether a guessed content is right.
+    // Check these first, because the other checks would reveal whether guessed content is right.
     draft.compared().forEach(object -> all.existing(Verb.USE, object));
     changes.networks().forEach(each -> all.network(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::payload);
@@ -60,13 +59,13 @@ public final class DraftNeeds {
     Stream.concat(changes.stops().stream(), changes.starts().stream())
         .forEach(_ -> all.add(List.of(TO_TAKE_OVER), ""));
     if (!draft.problems().isEmpty()) {
-      // A refused service has no step, but the refusal may describe what the stack has.
+      // A refused service has no step, but the refusal may reveal the stack's current services.
       all.add(toReadStack(draft), draft.spec().stack());
     }
     return all.needs;
   }
 
-  /** Returns what it takes to read all services that the stack has now. */
+  /** Returns the permissions needed to read all current services of the stack. */
   public static List<Action> toReadStack(Draft draft) {
     return draft.view().services().values().stream()
         .map(each -> each.value().spec())

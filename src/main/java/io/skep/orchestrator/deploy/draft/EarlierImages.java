@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The pinned images that a deployment takes from the past: in an undo, or where a file names one in
- * full. No registry has them, and every node may have removed them since.
+ * Checks that some node still has each image that an undo restores, or that a file names by its
+ * pinned ID. Such images are in no registry, and every node may have removed them.
  */
 public record EarlierImages(Draft draft) {
   private Stream<Map.Entry<String, PinnedImage>> wanted() {
@@ -28,7 +28,7 @@ public record EarlierImages(Draft draft) {
                     .map(image -> Map.entry(step.name(), image)));
   }
 
-  /** Returns the names under which nodes may have them. */
+  /** Returns the names under which nodes may have the images. */
   public List<String> names() {
     return wanted()
         .flatMap(it -> Stream.of(it.getValue().tag(), it.getValue().name()))
@@ -36,7 +36,7 @@ public record EarlierImages(Draft draft) {
         .toList();
   }
 
-  /** Returns the nodes that could send them. */
+  /** Returns the nodes that could send the images. */
   public List<NodeId> nodes() {
     return draft.view().nodes().entrySet().stream()
         .filter(node -> !node.getValue().value().isDown())
@@ -44,7 +44,7 @@ public record EarlierImages(Draft draft) {
         .toList();
   }
 
-  /** Returns a refusal for each image that no node has; none while a node has not answered. */
+  /** Returns a refusal for each image that no node has; none unless all nodes have responded. */
   public List<String> refusals(ImageFacts facts) {
     return wanted()
         .filter(_ -> facts.found().keySet().containsAll(nodes()))

@@ -21,12 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * Finds the containers and programs outside of the swarm that have a service's storage or ports.
- */
+/** Finds containers and programs outside the swarm that use a service's storage or ports. */
 record ForeignContainers(
     NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  /** Returns the fixed ports that a step begins to publish. */
+  /** Returns the fixed ports that the step starts publishing. */
   static Stream<PortConfig> newPorts(ServiceStep step) {
     List<String> old =
         Optional.ofNullable(step.from()).stream()
@@ -42,7 +40,6 @@ record ForeignContainers(
     return port.publishedPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
   }
 
-  /** Adds the findings. */
   void check() {
     List<Placed> others =
         nodes.containers().stream()
@@ -63,7 +60,7 @@ record ForeignContainers(
     }
   }
 
-  /** The tasks of this swarm are in the view, where {@link SecondWriters} finds them. */
+  /** Whether the container is a task of a changed service; see {@link SecondWriters} for those. */
   private boolean isTask(FoundContainer container) {
     return container.project().isEmpty()
         && plan.changed().stream().anyMatch(step -> step.id().value().equals(container.service()));
@@ -77,7 +74,8 @@ record ForeignContainers(
   }
 
   /**
-   * Programs often share a directory, so there only what looks like a second instance is refused.
+   * Reports a second writer. Programs often share a directory, so for a host path it is only a
+   * warning, unless the container looks like another instance of the service.
    */
   private void writer(ServiceStep step, Storage storage, Placed other) {
     FoundContainer container = other.container();
@@ -102,7 +100,7 @@ record ForeignContainers(
     }
   }
 
-  /** The routing mesh needs a port on each node, but serves it as long as one has it free. */
+  /** Reports a port in use. The routing mesh binds all nodes, but one free node is enough. */
   private void port(ServiceStep step, PortConfig port, Set<NodeId> eligible, List<Placed> others) {
     PublishScope scope = PublishLabels.of(plan.spec(step).labels()).scope(port);
     Set<NodeId> needed = new TreeSet<>(nodes.answers().found().keySet());

@@ -9,18 +9,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the networks of the engines that have a subnet of a new network, as that of a Compose
- * project does. No task of the new one can start on their nodes.
+ * Finds Docker Engine networks, such as a Compose project's, that use the subnet of a new network.
+ * No task of the new network could start on their nodes.
  */
 record ForeignNetworks(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  /** Returns the subnets that the files give a network. */
   static Stream<String> subnets(NewNetwork network) {
     return Optional.ofNullable(network.spec().pools()).stream()
         .flatMap(List::stream)
         .flatMap(pool -> Stream.<String>ofNullable(pool.subnet()));
   }
 
-  /** Adds the findings. */
   void check() {
     for (NewNetwork network : plan.draft().changes().networks()) {
       subnets(network).forEach(subnet -> check(network.object().words(), subnet));

@@ -20,11 +20,12 @@ import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.SwarmView;
 import java.util.Optional;
 
-/** What a draft needs to know of the past. May read from disk. */
+/** Looks up earlier specs and deployments in the event history, which may be read from disk. */
 public record FormerObjects(StoredEvents history) {
   /**
-   * Returns where the way back leads for a service whose update is paused. Going back to the paused
-   * spec would replace the tasks that still serve. Empty if the service cannot return there.
+   * Returns the rollback target for a service whose update is paused: its last fully rolled-out
+   * revision, because the paused spec would replace the tasks that still serve. Empty if the
+   * service cannot return to that revision.
    */
   Optional<Version> fallback(SwarmView view, ServiceId id, Service present) {
     UpdateStatus status = present.updateStatus();
@@ -44,18 +45,18 @@ public record FormerObjects(StoredEvents history) {
         .filter(good -> References.allExist(view, good.spec()));
   }
 
-  /** Returns the spec of a removed network; empty if the retention has removed that too. */
+  /** Returns the spec of a removed network; empty if retention has deleted its events. */
   Optional<NetworkSpec> network(String id) {
     return first(EntityKind.NETWORK.persistenceId(id), NetworkCreated.class)
         .map(NetworkCreated::spec);
   }
 
-  /** Returns the changes that a deployment has taken back; empty if it is no undo. */
+  /** Returns the changes that the given deployment undid; empty if it is not an undo. */
   Optional<StackChanges> undoneBy(DeploymentId id) {
     return start(id).map(started -> started.spec().undoes()).flatMap(this::changesOf);
   }
 
-  /** Returns the changes of a deployment; empty if the retention has removed them. */
+  /** Returns the changes of a deployment; empty if retention has deleted its events. */
   Optional<StackChanges> changesOf(DeploymentId id) {
     return start(id).map(DeploymentStarted::changes);
   }

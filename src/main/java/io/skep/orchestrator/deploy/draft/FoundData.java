@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Where the storage of a stack's services is, and which of them share it. */
+/** Finds which nodes have the volumes and host paths of a stack, and which services share them. */
 record FoundData(NodeChecks plan, NodeFacts nodes) {
   /** Groups the services that share storage, and whose constraints allow one node for all. */
   List<List<ServiceStep>> groups(List<ServiceStep> steps) {
@@ -20,7 +20,7 @@ record FoundData(NodeChecks plan, NodeFacts nodes) {
     for (ServiceStep step : steps) {
       if (step.action() == ServiceStep.Action.REMOVE
           || plan.spec(step).isGlobal()
-          || BackupLabels.isBackup(plan.spec(step)) // It follows the data by itself.
+          || BackupLabels.isBackup(plan.spec(step)) // A backup job finds its data anyway.
           || VolumeChecks.isFree(plan.spec(step))) {
         continue;
       }
@@ -50,7 +50,7 @@ record FoundData(NodeChecks plan, NodeFacts nodes) {
                                     || b.source().startsWith(a.source() + "/"))));
   }
 
-  /** Leaves out the volumes that are on a file server, as far as each node knows them. */
+  /** Returns the service's storage, except volumes that its nodes report to be on a file server. */
   Stream<Storage> local(ServiceStep step) {
     return Storage.of(plan.spec(step)).stream()
         .filter(Storage::local)
@@ -86,16 +86,14 @@ record FoundData(NodeChecks plan, NodeFacts nodes) {
     return all;
   }
 
-  /** Whether Compose has made one of these volumes, which no reading of the files may leave. */
+  /** Whether Compose created one of the volumes, which even a stack file must not abandon. */
   boolean isOfCompose(List<Storage> found) {
     return found.stream()
         .flatMap(each -> having(each).stream().flatMap(id -> volume(id, each).stream()))
         .anyMatch(volume -> !volume.project().isEmpty());
   }
 
-  /**
-   * Among volumes of the same name, the only one that Compose has created has the project's data.
-   */
+  /** Narrows the candidates to the node whose volume Compose created, if there is exactly one. */
   Set<NodeId> ownOfCompose(List<Storage> found, Set<NodeId> candidates) {
     Set<NodeId> own = new TreeSet<>(candidates);
     own.removeIf(

@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how one service gets its image. The first case that fits counts:
+ * Decides how one service gets its image. A "pinned" image is named by its ID, and copied between
+ * nodes without a registry. The first matching case applies:
  *
  * <ol>
- *   <li>An image that was built for the stack is pinned by its ID, whatever a registry has.
- *   <li>One that nodes can pull is left to {@link KeptImages} and {@link DeclaredSpec}.
- *   <li>A login that the registry refuses ends the plan.
- *   <li>A digest that the service has for the same name stays.
- *   <li>An image that nodes have is pinned by its ID, unless the service stays with what it runs.
- *   <li>Any other goes by its name, and ends the plan if tasks are known not to get it.
+ *   <li>An image that was built for the stack is pinned, whatever a registry has.
+ *   <li>An image that nodes can pull is left to {@link KeptImages} and {@link DeclaredSpec}.
+ *   <li>If the registry rejects the login, the deployment is refused.
+ *   <li>If the service has a digest for the same name, it keeps that digest.
+ *   <li>An image that nodes have is pinned, unless the service keeps what it already runs.
+ *   <li>Any other image is used by name, and refused if tasks are known to be unable to get it.
  * </ol>
  */
 final class ImageChoice {
@@ -35,9 +36,8 @@ final class ImageChoice {
   }
 
   /**
-   * Returns the image if it is pinned by its ID.
-   *
-   * @param changes whether the deployment changes the service; what it leaves alone is not refused
+   * Returns the pin, or empty if the image is not pinned, and adds refusals and warnings. An image
+   * that nodes cannot get is refused only if the deployment changes the service.
    */
   Optional<Pin> decide(Remarks remarks, boolean changes) {
     if (image.isBuilt()) {
@@ -76,7 +76,7 @@ final class ImageChoice {
                           + heard.remedy()));
       return Optional.empty();
     }
-    // Docker Hub refuses a good login for the name of an image that was only ever built.
+    // Docker Hub rejects even a valid login for an image that was built but never pushed.
     boolean isOnlyLocal =
         image.pin().isPresent()
             || (ImageName.registry(name).isEmpty()
@@ -197,7 +197,7 @@ final class ImageChoice {
       remarks.warn(
           image.service(),
           "%s, so the image is that of %s, pinned by its ID".formatted(reason, host));
-    } else if (!isFresh) { // The user knows where an image comes from that was just built.
+    } else if (!isFresh) { // The user knows the source of a fresh build.
       remarks.note(
           image.service(), "the image is %s of %s, pinned by its ID".formatted(name, host));
     }
@@ -207,9 +207,9 @@ final class ImageChoice {
   }
 
   /**
-   * Whether a deployment of the build has succeeded, and nobody has chosen the build again since
-   * the service left it. After one that has failed, people correct the files and mean the same
-   * build.
+   * Whether the deployment succeeded, and the image has not been built or tagged again since the
+   * service stopped using it. Failed deployments do not count, because people then fix the files
+   * and want the same build.
    */
   private boolean hasReleased(Deployment deployment, Build build) {
     return deployment.state() == DeploymentState.SUCCEEDED
@@ -217,8 +217,8 @@ final class ImageChoice {
   }
 
   /**
-   * Judges an image that is not pinned. A registry that cannot be reached may be back soon, so that
-   * ends the plan only if a task would stop for it.
+   * Checks an image that is used by name. An unreachable registry may be back soon, so it causes a
+   * refusal only if a running task would stop for an image that its node lacks.
    */
   private void byName(
       Remarks remarks,

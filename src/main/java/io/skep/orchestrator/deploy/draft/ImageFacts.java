@@ -7,16 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What nodes have answered about the images of a stack.
+ * What the nodes have reported about the images of a stack.
  *
- * @param found for each node that has answered, those of the images that it has
- * @param registries by the name of a service, what its registry has told each node that was asked
+ * @param found the requested images that each responding node has
+ * @param registries the registry's response to each node that queried it, by service name
  */
 public record ImageFacts(Map<NodeId, List<FoundImage>> found, Map<String, List<Said>> registries) {
-  /** What a registry has told a node for one login; empty if it could pull the image. */
+  /** A registry's response to one node and login; the error is empty if the node can pull. */
   public record Said(NodeId node, String error) {}
 
-  /** Before any question. */
   public static final ImageFacts NONE = new ImageFacts(Map.of(), Map.of());
 
   Optional<FoundImage> on(NodeId node, String name) {

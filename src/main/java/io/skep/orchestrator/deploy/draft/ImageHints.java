@@ -4,15 +4,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a client says about the images of a stack, which are named as in its files.
+ * What the client reports about a stack's images, which are named as in the stack's files.
  *
- * @param built those that no registry is asked for: they were just built, or only a build names
- *     them
- * @param builder the id of the node that has just built them; else empty
- * @param build the ID in the {@link BuildTag} of each; empty if they have their own names
- * @param buildable those of services that say how to build them
- * @param refusals what registries have said instead of a digest; an empty text for no answer
- * @param resolves false if no image is to be pinned, except for the built ones
+ * @param built images not to look up in a registry: just built, or named only by a build section
+ * @param builder the ID of the node that has just built them; otherwise empty
+ * @param build the ID in their {@link BuildTag}; empty if they were built under their own names
+ * @param buildable the images of services with a build section
+ * @param refusals the registry's error for each image that got no digest; empty for no response
+ * @param resolves false if only the built images are to be pinned
  */
 public record ImageHints(
     Set<String> built,
@@ -21,6 +20,6 @@ public record ImageHints(
     Set<String> buildable,
     Map<String, String> refusals,
     boolean resolves) {
-  /** The key in a Compose model, where an earlier manager passes over it. */
+  /** The extension key in the Compose model. Managers of earlier releases ignore it. */
   public static final String KEY = "x-skep-images";
 }

@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which services of a Compose file keep their image while the file names the same tag.
- * Compose does not follow a tag unasked, and a newer image may convert data beyond return.
+ * Compose does not pull a newer image unless asked, and one may migrate data irreversibly.
  *
- * @param isCompose whether the files have Compose's meaning; other services follow their tags,
- *     unless they were taken over
- * @param takesOver whether the new services take the place of a project's containers
- * @param updates whether the user has asked for the present image of each tag
+ * @param isCompose false for stack files, whose services follow their tags unless taken over
+ * @param takesOver whether the new services replace the containers of a Compose project
+ * @param updates whether the user asked for the latest image of each tag
  */
 public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) {
-  /** For stack files. */
+  /** For stack files, whose services follow their tags. */
   public static final KeptImages NONE = new KeptImages(false, false, false);
 
   private static final String NOTE =
@@ -37,10 +36,8 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
   }
 
   /**
-   * Completes a spec as {@link DeclaredSpec#completed} does, with the image that this rule gives
-   * it.
-   *
-   * @param hasOptions whether the swarm's format lets nodes know of a pull policy
+   * Completes a spec like {@link DeclaredSpec#completed}, and applies the pull policy. Until all
+   * nodes are upgraded, the swarm may not support passing that policy to them.
    */
   ServiceSpec completed(
       ServiceSpec declared,
@@ -72,16 +69,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
     } else if (keeps && policy != PullPolicy.NEVER && !named.contains("@")) {
       warning.accept(declared.name() + NOTE);
     }
-    // A digest keeps the image by itself, so the label is no reason to replace tasks.
+    // A digest already fixes the image, so do not add the label, which would replace tasks.
     if (!hasOptions || (isPinned && policy != PullPolicy.NEVER && policyOf(present).isEmpty())) {
       return with(spec, null);
     }
     return with(keeps && !stays ? spec.withImage(named) : spec, policy.word());
   }
 
-  /**
-   * Whether a service with this policy stays with its image while its tag moves in the registry.
-   */
+  /** Whether a service with this policy keeps its image when its tag moves in the registry. */
   boolean keeps(PullPolicy policy) {
     return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !updates);
   }

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The images that nodes have under the name of one service's image.
+ * The images that nodes have locally under the name of one service's image.
  *
- * <p>A worker's image is never sent to a node that has not got the same one, since a worker must
+ * <p>A worker's image is never sent to a node that does not already have it, because a worker must
  * not be able to choose what the other nodes run.
  *
  * @param eligible the nodes on which the service may run, and that are not drained
@@ -41,10 +41,8 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   }
 
   /**
-   * Returns the image that the name stands for: that of the manager which has just built it, else
-   * the one that was last built or tagged on a manager, else the one that all eligible nodes have.
-   *
-   * @param builder the id of that manager; may be empty
+   * Returns the image to use: that of the manager which has just built it (if an ID is given), else
+   * the one last built or tagged on a manager, else the one that all eligible nodes have.
    */
   Optional<Build> chosen(String builder) {
     return on(managers().filter(node -> builder.isEmpty() || node.value().equals(builder)))
@@ -58,14 +56,12 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
                             builder.isEmpty() && lacking(eligible).isEmpty() && !disagree(first)));
   }
 
-  /** Whether an eligible node has another image of this name. */
+  /** Whether an eligible node has a different image under this name. */
   boolean disagree(Build build) {
     return on(eligible.stream()).anyMatch(other -> !other.image().id().equals(build.image().id()));
   }
 
-  /**
-   * Whether the build is for its own node, and a node of another platform has one of its own too.
-   */
+  /** Whether the build suits its node, and a node of another platform has its own build too. */
   boolean hasOtherPlatform(Build build) {
     return suits(build)
         && on(eligible.stream())
@@ -93,12 +89,12 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         .anyMatch(other -> !other.kept() && !other.id().equals(build.image().id()));
   }
 
-  /** Returns those of these nodes that are known to have no image of this name. */
+  /** Returns those of the nodes that are known to have no image of this name. */
   List<NodeId> lacking(Collection<NodeId> among) {
     return among.stream().filter(node -> facts.lacks(node, name)).distinct().toList();
   }
 
-  /** Whether it is known that no eligible node has one. Nodes of earlier releases cannot say. */
+  /** Whether no eligible node has the image. False if a node is too old to report its images. */
   boolean isNowhere() {
     return !lacking(eligible).isEmpty()
         && on(eligible.stream()).findAny().isEmpty()
@@ -113,7 +109,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
                         .supports(Feature.IMAGE_SENDING));
   }
 
-  /** Whether a task runs this build, or its node does not say otherwise. */
+  /** Whether the task runs this build. Assumes so if the task's node has not responded. */
   boolean isRunBy(Task task, Build build) {
     NodeId node = task.nodeId();
     return node != null
@@ -129,10 +125,10 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   }
 
   /**
-   * Whether a build is from before the pinned image was made, and only looks like the newest
-   * because the manager that built that one has lost it. While a manager is away, the time at which
-   * the nodes got the pinned image counts too, as a cached or reproducible build has an earlier
-   * date.
+   * Whether the build predates the pinned (deployed by ID) image, and only seems newest because the
+   * manager that built the pinned one has lost it. While a manager does not respond, the time at
+   * which nodes got the pinned image counts too, because a cached or reproducible build has an
+   * earlier date.
    */
   boolean isEarlier(Build build, PinnedImage pinned) {
     boolean isAway = managers().anyMatch(node -> !facts.found().containsKey(node));
@@ -144,7 +140,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         .anyMatch(since -> build.image().chosen() < since);
   }
 
-  /** Returns the platforms of the eligible nodes if the build suits none of them; else nothing. */
+  /** Returns the eligible nodes' platforms if the build suits none of them; otherwise empty. */
   List<String> misfits(Build build) {
     List<Platform> all = platforms(eligible.stream());
     return all.stream().anyMatch(build.image().platform().asConstraint()::suits)

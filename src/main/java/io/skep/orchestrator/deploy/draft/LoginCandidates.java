@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the registry logins that the services of a draft could get. */
+/** Lists the registry logins to try for each service of a planned deployment. */
 public final class LoginCandidates {
-  /** A login, and those that take its place if the registry refuses it. */
+  /** The preferred login, and the fallbacks to try if the registry rejects it. */
   public record Ranking(@Nullable Sealed wanted, List<Sealed> others) {}
 
   private final Draft draft;
   private final List<ServiceStep> undone;
 
-  /** Reads from disk what the draft undoes. */
+  /** If the draft is an undo, reads the deployment that it undoes from disk. */
   public LoginCandidates(Draft draft, FormerObjects past) {
     this.draft = draft;
     this.undone =
@@ -57,8 +57,9 @@ public final class LoginCandidates {
   }
 
   /**
-   * A pruned service has missed all logins since. It may take those of the services that the same
-   * deployment has changed, as whoever undoes that deploys them all.
+   * Returns the same-registry logins of the other services that the undone deployment changed. A
+   * pruned service has missed all login renewals, and may use these because the author of the undo
+   * deploys all those services.
    */
   private List<Sealed> ofSiblings(String image) {
     return undone.stream()

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the networks of hosts that a service joins, and that its nodes lack. */
+/** Refuses a service that joins a host-local network which one of its eligible nodes lacks. */
 record MissingNetworks(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
-  /** Returns the names of the networks that a service expects of its host. */
+  /** Returns the names of the networks that the service expects to exist on its host. */
   static Stream<String> of(ServiceSpec spec) {
     String value =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.LOCAL_NETWORKS, "");
@@ -20,7 +20,6 @@ record MissingNetworks(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
         : Stream.empty();
   }
 
-  /** Adds the findings. */
   void check() {
     for (ServiceStep step : plan.changed()) {
       of(plan.spec(step)).forEach(name -> check(step, name));

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the volumes and host paths that a service begins to mount, and that the nodes lack. */
+/** Reports volumes and host paths that a service starts mounting, but that the nodes lack. */
 record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
-  /** Adds the findings. */
   void check() {
     for (ServiceStep step : plan.changed()) {
       Set<NodeId> eligible = nodes.eligible(plan.spec(step));
@@ -31,7 +30,7 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
     boolean isCertain = eligible.stream().noneMatch(nodes.answers().old()::contains);
     if (!storage.created()) {
       List<NodeId> silent = nodes.silent(eligible);
-      // Swarm creates a missing external volume, and fails without a path.
+      // Swarm creates a missing external volume, but fails on a missing path.
       remarks.refuseIf(
           isCertain && (storage.isPath() ? !mayBeMade(storage) : plan.isCompose()),
           step.name(),
@@ -57,7 +56,7 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
     }
   }
 
-  /** A global service runs on each node, and nothing sends a service to a path of the system. */
+  /** Checks storage that every eligible node needs, because the service is not placed with it. */
   private void notEverywhere(
       ServiceStep step, Storage storage, Set<NodeId> eligible, Set<NodeId> having) {
     Set<NodeId> lacking = new TreeSet<>(eligible);
@@ -83,7 +82,7 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
             .formatted(storage.source(), where);
   }
 
-  /** Another service of the stack may create it first. */
+  /** Whether another mount of the stack may create the path first. */
   private boolean mayBeMade(Storage path) {
     return plan.changed().stream()
         .flatMap(step -> Storage.of(plan.spec(step)).stream())

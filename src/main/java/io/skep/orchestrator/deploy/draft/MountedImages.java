@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a mount of an image the build that the stack has pinned for that name, so that a new build
- * replaces the tasks which mount it.
+ * Points image mounts at the build that the stack deploys (pins by ID) under the same name, so that
+ * a new build replaces the tasks which mount it.
  */
 record MountedImages(SwarmView view, StackOptions options) {
   ServiceSpec pinned(ServiceSpec spec, @Nullable ServiceSpec present) {
@@ -45,10 +45,10 @@ record MountedImages(SwarmView view, StackOptions options) {
             .filter(image -> image.isNamed(name))
             .min(Comparator.naturalOrder());
     if (pin.isPresent()) {
-      // A service that mounts the deployed build by its name has that content already.
+      // If the deployed build is already mounted by its plain name, the content is the same.
       return mounted.contains(written) && isDeployed(pin.get()) ? written : pin.get().tag();
     }
-    // As for a service's own image, the pin stays unless a registry has answered for the name.
+    // As with a service's own image, keep the pin unless a registry has resolved the name.
     return mounted.stream()
         .filter(tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(written))
         .findFirst()

@@ -11,11 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Keeps a stack from cutting off the containers of others. Under Compose, a network or a namespace
- * that several projects use stays whole when one of them is deployed.
+ * Checks that deploying a stack does not cut off other containers that share an engine network or a
+ * namespace with its Compose project. Under Compose, they would stay connected.
  */
 record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  /** Adds the findings. */
   void check() {
     nodes.answers().found().forEach((node, found) -> check(node, found.links()));
   }
@@ -51,7 +50,7 @@ record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Rema
     }
   }
 
-  /** Returns the networks of a container that the service which replaces it does not join. */
+  /** Returns the container's networks that the service which replaces it does not join. */
   private List<String> networksLeft(ServiceStep step, FoundContainer old, List<Link> links) {
     List<String> joined = MissingNetworks.of(plan.spec(step)).toList();
     return links.stream()
@@ -71,7 +70,7 @@ record Neighbours(NodeChecks plan, NodeFacts nodes, ComposeProject project, Rema
     }
   }
 
-  /** Leaves out the containers of the project and the tasks of the stack. */
+  /** Returns the links, except those of the project's containers and of the stack's tasks. */
   private List<Link> others(NodeId node, Stream<Link> links) {
     return links
         .filter(

@@ -16,8 +16,8 @@ final class NetworkDifferences {
   private NetworkDifferences() {}
 
   /**
-   * Returns the keys whose values differ. Addresses and VXLAN ids count only if the file sets them,
-   * as an imported network has those that its old swarm chose.
+   * Returns the keys whose values differ. Addresses and VXLAN IDs count only if the file sets them,
+   * because an imported network has those that its old swarm chose.
    */
   static List<String> between(NetworkSpec present, NetworkSpec declared) {
     Map<String, String> options = new HashMap<>(orEmpty(present.options()));

@@ -14,21 +14,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Completes a draft with what only the nodes know. It asks only about what the draft's changes
- * mount and publish, which its author has the right to use.
+ * Checks a planned deployment against the volumes, paths, ports and containers on the nodes.
+ * Queries only what the changes mount and publish, which their author is allowed to use.
  *
+ * @param origin where the client read the stack's files
  * @param takesOver whether the containers of the Compose project are to be stopped
  */
 public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, Set<Hidden> hidden) {
-  /** What the author may not know or use, beyond what the stack itself names. */
+  /** What the deployment's author may not see or use, beyond what the stack itself names. */
   public enum Hidden {
     CONTAINERS,
     VOLUMES,
-    /** Some services that the stack has. */
+    /** Some of the stack's current services. */
     SERVICES
   }
 
-  /** Returns what the nodes must be asked; nothing if the draft is refused anyway. */
+  /** Returns the query for the nodes, which is empty if the draft is already refused. */
   public InventoryQuery query() {
     if (draft.spec().undoes() != null) {
       return UndoneTakeOver.query(draft);
@@ -65,7 +66,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
         takesOver && needsProject);
   }
 
-  /** Returns the draft with the findings, the hosts of its data, and the containers to stop. */
+  /** Returns the draft with the findings, the data placement labels, and the containers to stop. */
   public Draft completed(Inventories answers) {
     Draft checked = checked(answers);
     Remarks remarks = new Remarks();
@@ -108,9 +109,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return remarks.addTo(draft, changes);
   }
 
-  /**
-   * Whether the files have Compose's meaning. What Swarm would do is no reason to refuse others.
-   */
+  /** Whether the files are read as Compose files. Stack files may do whatever Swarm allows. */
   boolean isCompose() {
     String format = draft.spec().format();
     return format != null && !format.equals("stack");
@@ -120,14 +119,14 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return takesOver || !hidden.contains(Hidden.CONTAINERS);
   }
 
-  /** Returns the names and the directory that the stack's Compose project may have, best first. */
+  /** Returns the names and the directory that may identify the Compose project, best first. */
   List<String> projects() {
     return Stream.of(draft.spec().stack(), origin.name(), origin.directory())
         .filter(each -> seesContainers() && !each.isEmpty())
         .toList();
   }
 
-  /** Returns the name that Compose would give a volume of the stack, if that is another. */
+  /** Returns the name that Compose would give the stack's volume; empty if it is the same. */
   List<String> inProject(String volume) {
     String stack = draft.spec().stack();
     return volume.startsWith(stack + "_")
@@ -142,12 +141,12 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return origin.directory().startsWith("/") && path.startsWith(origin.directory() + "/");
   }
 
-  /** Returns the steps that give a service a spec. */
+  /** Returns the steps that create or update a service. */
   List<ServiceStep> changed() {
     return draft.changes().services().stream().filter(step -> step.to() != null).toList();
   }
 
-  /** Returns the spec that a service has after a step which does not remove it. */
+  /** Returns the service's spec after the step, which must not be a removal. */
   ServiceSpec spec(ServiceStep step) {
     return step.changes()
         ? requireNonNull(step.to()).spec()

@@ -15,11 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The nodes of a swarm, with what they have answered. */
+/** The nodes of a swarm, with the volumes, paths, containers and ports that they have reported. */
 record NodeFacts(SwarmView view, Inventories answers) {
   private static final int MOST_NAMED = 8;
 
-  /** A container, and its node. */
   record Placed(NodeId node, FoundContainer container) {}
 
   List<Placed> containers() {
@@ -41,14 +40,14 @@ record NodeFacts(SwarmView view, Inventories answers) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns those of these nodes that should have answered. A drain has given a node up. */
+  /** Returns those of the nodes that did not respond, ignoring drained ones. */
   List<NodeId> silent(Collection<NodeId> among) {
     return among.stream()
         .filter(id -> answers.silent().containsKey(id) && !node(id).isDrained())
         .toList();
   }
 
-  /** Says why these nodes have not answered. */
+  /** Returns a message that says why the nodes did not respond. */
   String silence(List<NodeId> nodes) {
     return "%s could not be asked (%s)"
         .formatted(names(nodes), answers.silent().get(nodes.getFirst()));
@@ -65,12 +64,12 @@ record NodeFacts(SwarmView view, Inventories answers) {
         .orElse(id.value());
   }
 
-  /** Returns what a label calls a node: its host name, unless that is ambiguous. */
+  /** Returns how to name the node in a label: by hostname, or by ID if that is ambiguous. */
   String inLabel(NodeId id) {
     return name(id).matches("[\\w.-]+") && named(name(id)).size() == 1 ? name(id) : id.value();
   }
 
-  /** Returns the nodes with this host name or id. */
+  /** Returns the nodes with this hostname or ID. */
   Set<NodeId> named(String host) {
     return view.nodes().keySet().stream()
         .filter(id -> id.value().equals(host) || name(id).equals(host))
@@ -81,7 +80,7 @@ record NodeFacts(SwarmView view, Inventories answers) {
     return some(nodes.stream().map(this::name).sorted().toList());
   }
 
-  /** Joins the first few of these words. */
+  /** Joins the first few items with commas, and counts the rest. */
   static String some(List<String> words) {
     return words.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
         + (words.size() > MOST_NAMED ? " and " + (words.size() - MOST_NAMED) + " more" : "");

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Finds the changes that stop, start or restart the services of a stack. For one use. */
+/** Computes the deployment that stops, starts or restarts the services of a stack. Single-use. */
 public final class OperationDraft {
   private final SwarmView view;
   private final Predicate<ServiceId> isRunUnderWay;
@@ -63,7 +63,7 @@ public final class OperationDraft {
     this.order = order;
   }
 
-  /** Returns the services of a stack by name. A service without a stack counts as its own. */
+  /** Returns the stack's services by name. A service without a stack counts as its own stack. */
   public static Map<String, ServiceId> members(SwarmView view, String stack) {
     Map<String, ServiceId> members = new TreeMap<>();
     view.services()
@@ -81,11 +81,7 @@ public final class OperationDraft {
     return members;
   }
 
-  /**
-   * Drafts the operation of a deployment.
-   *
-   * @param named some of the {@link #members}; none for the whole stack
-   */
+  /** Drafts the operation for the {@code named} services, or for the whole stack if none are. */
   public static Draft of(
       SwarmView view,
       DeploymentSpec spec,
@@ -119,8 +115,8 @@ public final class OperationDraft {
   }
 
   /**
-   * As under Compose, a service that starts brings along the stopped services that it depends on,
-   * and one that restarts those that depend on it with {@code restart: true}.
+   * Selects the services. As in Compose, starting one also starts its stopped dependencies, and
+   * restarting one also restarts those that depend on it with {@code restart: true}.
    */
   private void choose() {
     chosen.addAll(named.isEmpty() ? wholeStack() : named);
@@ -134,7 +130,7 @@ public final class OperationDraft {
     }
   }
 
-  /** A service outside of a stack is no part of one that has its name. */
+  /** Returns the stack's services, without a standalone service that has the stack's name. */
   private Collection<String> wholeStack() {
     List<String> labelled =
         members.keySet().stream()
@@ -153,7 +149,7 @@ public final class OperationDraft {
             .anyMatch(each -> each.restart() && chosen.contains(each.service()));
   }
 
-  /** Adds the step of a service after those that it waits for. */
+  /** Adds the service's step, after the steps that it waits for. */
   private void visit(String name) {
     if (steps.containsKey(name)) {
       return;
@@ -169,7 +165,7 @@ public final class OperationDraft {
             .orElseGet(() -> new ServiceStep(id, name, Action.KEEP, null, null, awaited, null)));
   }
 
-  /** A service stops after its clients, which may still write to it while they stop. */
+  /** Returns the service's dependents, which stop first because they may still write to it. */
   private List<Dependency> clients(String server) {
     return chosen.stream()
         .filter(
@@ -180,7 +176,7 @@ public final class OperationDraft {
         .toList();
   }
 
-  /** Returns the spec that a service gets; empty if the operation leaves it alone. */
+  /** Returns the service's new spec; empty if the operation leaves the service alone. */
   private Optional<ServiceSpec> next(String name, ServiceId id) {
     Service service = service(name);
     ServiceSpec spec = service.spec();
@@ -193,7 +189,7 @@ public final class OperationDraft {
     if (operation == Operation.STOP) {
       return isFinished(id, service) ? Optional.empty() : Optional.of(StoppedLabel.stopped(spec));
     }
-    // Only a user who names a job, a seed or a migration wants it to run again.
+    // A job, seed or migration runs again only if the user names it.
     boolean mayRun = named.contains(name) || !(spec.runsToCompletion() || isFinished(id, service));
     boolean isDue =
         operation == Operation.RESTART
@@ -202,7 +198,7 @@ public final class OperationDraft {
     return mayRun && isDue ? Optional.of(RestartLabel.restarted(spec)) : Optional.empty();
   }
 
-  /** Whether it has done what it was meant to do once. A job that has failed is over too. */
+  /** Whether a run-once service has completed, or an unscheduled job has ended in any way. */
   private boolean isFinished(ServiceId id, Service service) {
     if (service.spec().runsToCompletion()) {
       return !Schedule.isAsked(service.spec()) && hasEnded(id);
@@ -213,7 +209,7 @@ public final class OperationDraft {
             && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
   }
 
-  /** Whether it has had tasks, and none of them runs or is going to be replaced. */
+  /** Whether the service has had tasks, and none of them runs or is going to be replaced. */
   private boolean hasEnded(ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     if (service.spec().runsToCompletion()) {

@@ -36,12 +36,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds or plans the object for each secret or config of a stack. Contents never change, so another
- * content is another object: {@code NAME}, then {@code NAME.v2} and so on. A digest in the name
- * would let its readers guess a secret.
+ * Finds or plans the swarm object for each secret or config ("payload") of a stack. Content is
+ * immutable, so new content gets a new object: {@code NAME}, then {@code NAME.v2} and so on. The
+ * name has no digest, because that would let its readers guess a secret.
  */
 final class PayloadVersions {
-  /** How many versions a pruning leaves, for rollbacks. */
+  /** How many versions {@code --prune} keeps, for rollbacks. */
   private static final int KEPT = 5;
 
   private static final int LONGEST_NAME = 64;
@@ -69,7 +69,7 @@ final class PayloadVersions {
         .forEach(each -> taken.add(each.name()));
   }
 
-  /** Adds a secret or config of the stack; returns its fault, if it has one. */
+  /** Adds a secret or config of the stack; returns its validation error, if any. */
   Optional<SpecFault> add(EntityKind kind, StackPayload payload) {
     byte[] content = Base64.getDecoder().decode(payload.base64());
     Optional<SpecFault> fault =
@@ -96,13 +96,13 @@ final class PayloadVersions {
     return fault;
   }
 
-  /** Returns the object for a name in the stack's files: one of its own, or an external one. */
+  /** Returns the object for a name in the stack's files: the stack's own, or an external one. */
   Optional<SharedObject> named(EntityKind kind, String name) {
     return Optional.ofNullable(chosen.get(new ObjectName(kind, name)))
         .or(() -> view.shared().named(kind, name).map(id -> new SharedObject(kind, id, name)));
   }
 
-  /** Returns the versions that exist, the newest first. */
+  /** Returns the existing versions, newest first. */
   private List<Version> versions(EntityKind kind, String name) {
     Map<?, Versioned<SealedPayload>> all =
         kind == EntityKind.SECRET ? view.shared().secrets() : view.shared().configs();
@@ -141,7 +141,7 @@ final class PayloadVersions {
                 .isPresent());
   }
 
-  /** The labels by which a driver chooses a value, so that others are like another content. */
+  /** Returns the labels by which a secret driver selects the value, which stand in for content. */
   private static Map<String, String> asked(PayloadSpec spec) {
     Map<String, String> labels = new TreeMap<>(labels(spec));
     labels.remove(PayloadSpec.VERSION_OF);

@@ -6,28 +6,24 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * What is known of an image in its registry.
- *
- * @param words those of a refusal, or of the failure to reach the registry
- */
+/** Whether a registry provides an image. {@code message} is the error if it does not. */
 record RegistryVerdict(Kind kind, String words) {
   static final RegistryVerdict UNKNOWN = new RegistryVerdict(Kind.UNKNOWN, "it does not answer");
   static final RegistryVerdict HAS_IT = new RegistryVerdict(Kind.HAS_IT, "");
 
   private static final int LONGEST = 300;
 
-  /** The better news comes first. */
+  /** Ordered from the best outcome to the worst. */
   enum Kind {
     HAS_IT,
     MISSING,
-    /** It wants a login, or refuses the one that it got. Some say that of an unknown name too. */
+    /** The login is missing or rejected. Some registries also say so for an unknown image. */
     LOGIN,
     UNREACHABLE,
     UNKNOWN
   }
 
-  /** Reads an engine's error. */
+  /** Classifies a Docker Engine's pull error. */
   static RegistryVerdict of(String error) {
     if (error.isBlank()) {
       return UNKNOWN;
@@ -43,7 +39,7 @@ record RegistryVerdict(Kind kind, String words) {
     return new RegistryVerdict(kind, PlainText.shortened(words, LONGEST));
   }
 
-  /** Returns the best of what several nodes have heard; an empty text is a success. */
+  /** Returns the best outcome among the nodes' responses; an empty error is a success. */
   static Optional<RegistryVerdict> best(Stream<ImageFacts.Said> answers) {
     return answers
         .map(ImageFacts.Said::error)
@@ -55,11 +51,7 @@ record RegistryVerdict(Kind kind, String words) {
     return kind == Kind.MISSING || kind == Kind.LOGIN;
   }
 
-  /**
-   * Says why the registry does not give an image.
-   *
-   * @param hasLogin whether the request has brought one
-   */
+  /** Describes the verdict for users. {@code hasLogin} is whether the request included a login. */
   String reason(String image, boolean hasLogin) {
     return switch (kind) {
       case HAS_IT -> "its registry has %s".formatted(image);
@@ -74,7 +66,7 @@ record RegistryVerdict(Kind kind, String words) {
     };
   }
 
-  /** Says what helps; empty if there is no advice. */
+  /** Returns advice to append to the reason; empty if there is none. */
   String remedy() {
     return kind == Kind.LOGIN ? "; run docker login, and deploy with --with-registry-auth" : "";
   }

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the checks of the nodes' answers have found. Names from nodes may have any characters. */
+/**
+ * Collects the refusals, warnings and harmless notes from the checks of a planned deployment.
+ * Sanitizes each line, because names reported by nodes may contain any characters.
+ */
 final class Remarks {
   final Set<String> problems = new LinkedHashSet<>();
   final Set<String> warnings = new LinkedHashSet<>();
@@ -32,7 +35,7 @@ final class Remarks {
     (condition ? problems : warnings).add(line(subject, text));
   }
 
-  /** Returns the draft with these findings, and with other changes. */
+  /** Returns the draft with these findings added, and its changes replaced. */
   Draft addTo(Draft draft, StackChanges changes) {
     StackReading reading = draft.reading();
     return new Draft(

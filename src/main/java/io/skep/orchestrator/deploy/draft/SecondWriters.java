@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds the services that would begin to write to the storage of one that is not in the files, and
- * keeps running. Sharing may be meant, so only what looks like a second instance is refused.
+ * Finds services that would start writing to the storage of a running service that is not in the
+ * stack's files. Sharing may be intended, so only an apparent second instance is refused.
  */
 public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List<String> problems) {
-  /** Adds the findings about all services for which the stack has no step. */
+  /** Checks the steps against every service for which the deployment has no step. */
   public void check(SwarmView view, String stack) {
     Set<ServiceId> known = steps.stream().map(ServiceStep::id).collect(Collectors.toSet());
     for (ServiceId id : new TreeMap<>(view.serviceNames()).values()) {
@@ -41,6 +41,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     }
   }
 
+  /** Checks against a service of this stack that is no longer in the files. */
   private void besideOrphan(Service orphan) {
     ServiceSpec old = orphan.spec();
     for (ServiceStep step : steps) {
@@ -61,7 +62,10 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     }
   }
 
-  /** Paths of hosts are often shared between stacks, so only a second instance counts there. */
+  /**
+   * Checks against a service outside the stack. Stacks often share host paths, so those are
+   * reported only for a second instance of the same program.
+   */
   private void besideStranger(NodeFacts nodes, Service other) {
     ServiceSpec old = other.spec();
     for (ServiceStep step : steps) {
@@ -105,7 +109,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
         : Holdings.takenStorage(step).stream().filter(written::contains).toList();
   }
 
-  /** A template gives each service volumes of its own if it has the service's name in it. */
+  /** Returns the local volumes, except templates that give each service its own by name. */
   private static List<String> local(ServiceSpec spec) {
     return LocalVolumes.of(DeclaredSpec.task(spec)).stream()
         .filter(volume -> !volume.contains(".Service."))
@@ -132,7 +136,7 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
     return ImageName.repository(image).equals(ImageName.repository(other));
   }
 
-  /** Whether a volume or path is not one of those to which all programs of a host may write. */
+  /** False for host paths to which any program may write, such as system and temp directories. */
   static boolean mayHoldData(String source) {
     return !LocalVolumes.isOfEachHost(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
   }

@@ -34,7 +34,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of one service's image, and what must be asked, for an {@link ImageChoice}. */
+/**
+ * The facts about one service's image on which {@link ImageChoice} decides, and the queries that
+ * gather them. A "pin" names an image by its ID, so that nodes copy it without a registry.
+ */
 final class ServiceImage {
   private static final int MOST_ASKED = 4;
 
@@ -85,7 +88,7 @@ final class ServiceImage {
     return builds;
   }
 
-  /** Returns the name under which a manager has the image: that of its own build, if it has one. */
+  /** Returns the name under which a manager has the image: its build tag, if it was just built. */
   private String localName() {
     String build = stack.hints().build();
     return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
@@ -107,7 +110,7 @@ final class ServiceImage {
     return present != null && DeclaredSpec.isNamed(present.spec(), name);
   }
 
-  /** Returns the pin that the service has for this name. */
+  /** Returns the service's current pin, if the image name is unchanged. */
   Optional<Pin> pin() {
     return Optional.ofNullable(present)
         .filter(_ -> hasName())
@@ -135,7 +138,7 @@ final class ServiceImage {
     return stack.options().keptImages().updates();
   }
 
-  /** A service that was built stays so, also if somebody has put its name into a registry. */
+  /** Whether the registry is ignored. A built image stays so even if a registry has its name. */
   boolean shunsRegistry() {
     return isBuilt()
         || policy == PullPolicy.NEVER
@@ -162,9 +165,7 @@ final class ServiceImage {
     return stack.facts().registries().getOrDefault(service(), List.of()).stream();
   }
 
-  /**
-   * Returns the nodes of the service that lack the image, and whose logins the registry refuses.
-   */
+  /** Returns the eligible nodes that lack the image, and that the registry has refused. */
   List<NodeId> shutOut() {
     return builds().lacking(builds().eligible()).stream()
         .filter(
@@ -175,7 +176,7 @@ final class ServiceImage {
         .toList();
   }
 
-  /** Whether there is anything to decide. */
+  /** Whether {@link ImageChoice} has anything to decide for this service. */
   boolean isOpen() {
     if (reach == Reach.NOTHING
         || !name.matches("\\w[\\w./:@-]*")
@@ -199,7 +200,10 @@ final class ServiceImage {
     return Stream.concat(builds().managers(), builds().eligible().stream());
   }
 
-  /** Nodes may get further than the client: with the stored login, their own, or a mirror. */
+  /**
+   * Returns a registry lookup for nodes to make, if one is needed. They may succeed where the
+   * client failed: with the stored login, their own, or a mirror.
+   */
   Optional<StackImages.Lookup> lookup() {
     boolean isDue =
         heardByClient()
@@ -226,7 +230,7 @@ final class ServiceImage {
         new StackImages.Lookup(service(), name, askers, login(), storedLogin().orElse(null)));
   }
 
-  /** Returns the login of the service, if it is for the registry of this image. */
+  /** Returns the service's stored login, if it is for this image's registry. */
   Optional<Sealed> storedLogin() {
     return Optional.ofNullable(present)
         .filter(it -> ImageName.shareRegistry(it.spec().image(), name))
@@ -250,9 +254,10 @@ final class ServiceImage {
   }
 
   /**
-   * Whether an unpinned service stays so. Pinning what its tasks run would only restart them, and
-   * what a manager has pulled or had for long is no new release. Nodes of another platform keep
-   * their own images, and so does the host of a service with data.
+   * Whether an unpinned service stays unpinned. Pinning what its tasks already run would only
+   * restart them, and an image that a manager pulled, or had before the tasks, is not a new
+   * release. Nodes of another platform keep their own images, as does the host of a service with
+   * data.
    */
   boolean staysByName(Build build) {
     if (pin().isPresent()) {
@@ -278,7 +283,7 @@ final class ServiceImage {
             && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
   }
 
-  /** Returns the last tasks of a service that was stopped or has completed; none of any other. */
+  /** Returns the last tasks if the service was stopped or has completed; otherwise none. */
   private List<Task> restingTasks() {
     boolean isStopped = present != null && present.isStopped();
     List<Task> last =
@@ -291,7 +296,7 @@ final class ServiceImage {
         : List.of();
   }
 
-  /** Returns those of the latest deployments that changed the service and have sent this build. */
+  /** Returns the recent deployments that changed the service and sent this build to nodes. */
   List<Deployment> deploymentsOf(Build build) {
     String sent = ImageStep.KIND + new PinnedImage(name, build.image().id()).tag();
     return stack.view().shared().deployments().all().values().stream()
@@ -308,8 +313,8 @@ final class ServiceImage {
   }
 
   /**
-   * Returns when the service left the build that a deployment had given it: at the first task with
-   * its present image since then.
+   * Returns when the service stopped using the deployment's build: the creation time of the first
+   * later task with the current image, or else the deployment's end.
    */
   Instant leftAfter(Deployment deployment) {
     return allTasks()
@@ -320,7 +325,7 @@ final class ServiceImage {
         .orElse(deployment.updatedAt());
   }
 
-  /** Whether the last task that a deployment started has the present image, and not one it sent. */
+  /** Whether the last task that the deployment started has the current pin. */
   private boolean hasKeptImage(Deployment deployment) {
     return allTasks()
         .filter(
@@ -346,14 +351,14 @@ final class ServiceImage {
     return !tasks.isEmpty() && tasks.stream().allMatch(task -> builds().isRunBy(task, build));
   }
 
-  /** Whether tasks may land on nodes without the image: further ones, or those that must move. */
+  /** Whether scaling up or new constraints may put tasks on nodes without the image. */
   private boolean grows() {
     return present != null
         && (moves()
             || declared.replicas().orElse(0L) > Math.max(1, present.spec().replicas().orElse(0L)));
   }
 
-  /** Whether its constraints rule out a node on which a task runs. */
+  /** Whether the new constraints exclude a node on which a task runs. */
   boolean moves() {
     return !nodes.eligible(declared).containsAll(tasksNodes());
   }

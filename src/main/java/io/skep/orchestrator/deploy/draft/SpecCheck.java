@@ -7,14 +7,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The checks that the spec of a service passes when a client sends it. */
+/** Validates and normalizes a service spec, as the API does for one that a client sends. */
 @FunctionalInterface
 public interface SpecCheck {
-  /**
-   * Returns the spec in the form that commands take; empty after it has reported a problem.
-   *
-   * @param existing the service that the spec is for; null for a new one
-   */
+  /** Returns the normalized spec, or empty after reporting a problem. A new service has no ID. */
   Optional<ServiceSpec> checked(
       SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> problem);
 }

@@ -60,7 +60,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the changes that give a stack what its files declare. For one use. */
+/** Plans a deployment by comparing a stack's files with the swarm. Single-use. */
 public final class StackDraft {
   private static final String ORPHAN = " is not in the files, and stays; --prune removes it";
 
@@ -75,11 +75,7 @@ public final class StackDraft {
   private final List<String> problems = new ArrayList<>();
   private SwarmView view;
 
-  /**
-   * What a draft needs of the manager.
-   *
-   * @param meta that of the request
-   */
+  /** The manager's facilities that planning uses, and the metadata of the request. */
   public record Tools(
       SecretBox box, Supplier<String> ids, SpecCheck check, FormerObjects past, Meta meta) {}
 
@@ -91,7 +87,7 @@ public final class StackDraft {
     this.payloads = new PayloadVersions(view, stack, tools.box(), tools.ids());
   }
 
-  /** Compares the stack with the swarm. Each service comes after those that it depends on. */
+  /** Compares the stack with the swarm. Each service's step comes after its dependencies. */
   public static Draft of(
       SwarmView view, DeploymentSpec spec, StackSpec stack, StackOptions options, Tools tools) {
     return new StackDraft(view, stack, options, tools).draft(spec);
@@ -148,7 +144,10 @@ public final class StackDraft {
     return new Draft(spec, changes, view, payloads.compared, warnings, problems);
   }
 
-  /** The label alone is no reason for a deployment, which would run the stack's jobs. */
+  /**
+   * Adds the label that keeps anonymous volumes, only to a step that changes its service anyway.
+   * The label alone must not cause a deployment, which would run the stack's jobs.
+   */
   private ServiceStep keepingVolumes(ServiceStep step) {
     Version to = step.to();
     return to != null
@@ -201,7 +200,7 @@ public final class StackDraft {
     }
   }
 
-  /** Whether the stack is from Compose files, and none of its services is from Skep 0.4.0. */
+  /** Whether the stack is from Compose files, and no service still has the rules of Skep 0.4.0. */
   private boolean hasNewRules() {
     return stack.services().stream()
         .allMatch(
@@ -290,8 +289,8 @@ public final class StackDraft {
   }
 
   /**
-   * Returns the spec that Skep 0.4.0 makes of a service's keys if the service keeps its tasks with
-   * it, and else that of this release. So the upgrade is no reason to update a service.
+   * Returns the spec that Skep 0.4.0 derives from the file if that keeps the service's tasks, and
+   * otherwise this release's spec, so that upgrading Skep does not update services.
    */
   private ServiceSpec declared(
       StackService service, @Nullable ServiceId id, @Nullable Service present) {
@@ -333,9 +332,9 @@ public final class StackDraft {
   }
 
   /**
-   * Forces an update if {@code depends_on} asks for a restart with a service that gets new tasks.
-   * So does the retry of a paused update, which would else go on with the tasks that still serve,
-   * and not try the failed ones again first.
+   * Forces an update if a dependency with {@code restart: true} gets new tasks, or the service is
+   * down. Also forces the retry of a paused update, which would otherwise continue with the tasks
+   * that still serve instead of retrying the failed ones first.
    */
   private ServiceSpec restarted(
       StackService service, ServiceId id, Service present, ServiceSpec spec) {
@@ -353,7 +352,8 @@ public final class StackDraft {
             ? task.forceUpdate()
             : EndedServices.forceUpdate(view, id, task, isDue)
                 .orElse(task.forceUpdate() + (isForced ? 1 : 0));
-    // Compose restarts a container whose settings are the same. No file knows of earlier restarts.
+    // As in Compose, an unchanged container is restarted, not replaced. Otherwise carry over the
+    // label of earlier restarts, which the files do not have.
     Optional<String> mark =
         isForced && !isRetry && ComposeService.is(task) && view.allows(Feature.KEPT_CONTAINERS)
             ? Optional.of(Long.toString(count))
@@ -363,7 +363,7 @@ public final class StackDraft {
         present.spec(), mark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
   }
 
-  /** Each encryption has another result, which would pass for new credentials. */
+  /** Returns the encrypted login. Reuses an equal stored one, as a new ciphertext would differ. */
   private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service present) {
     String sent = options.registryAuth().getOrDefault(DeclaredSpec.image(declared), "");
     Sealed kept = present == null ? null : present.registryAuth();
@@ -403,14 +403,12 @@ public final class StackDraft {
     }
   }
 
-  /** Whether a warning names a service that the stack has and its files do not. */
+  /** Whether the warning is about a service that is in the stack but not in its files. */
   static boolean namesOrphan(String warning) {
     return warning.endsWith(ORPHAN);
   }
 
-  /**
-   * Whether the service has all that the step asks for, and no failure that calls for another try.
-   */
+  /** Whether the step changes nothing, and the service has no failure that calls for a retry. */
   private boolean isRepetition(ServiceStep step) {
     Version to = step.to();
     Service present = view.service(step.id()).map(Versioned::value).orElse(null);
@@ -424,9 +422,7 @@ public final class StackDraft {
         && (!isPlainJob(step) || JobOutcome.isComplete(view, step.id()));
   }
 
-  /**
-   * Whether the last deployment has left the service as it failed, so that a retry must watch it.
-   */
+  /** Whether this service failed the last deployment and stayed so; a retry must then watch it. */
   private boolean hasFailedTheLast(ServiceId id) {
     Deployments all = view.shared().deployments();
     return all.newest(each -> each.spec().stack().equals(stack.name())).stream()
@@ -438,10 +434,7 @@ public final class StackDraft {
         .isPresent();
   }
 
-  /**
-   * Whether it is a service of Compose that has ended badly or was stopped, and that no policy
-   * starts again.
-   */
+  /** Whether a Compose service has failed or was stopped, and no restart policy will start it. */
   private boolean isDown(ServiceId id, Service service) {
     if (service.rests()) {
       return service.hasMessage(UpdateStatus.HAD_FAILED);
@@ -456,7 +449,7 @@ public final class StackDraft {
                 .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE));
   }
 
-  /** An update also pauses at a program that is meant to end, and has done so. */
+  /** Whether the update is paused, other than because a run-once program has completed. */
   private boolean isStuck(ServiceId id, Service service) {
     return service.hasPaused()
         && view.tasksOf(id).stream()
@@ -466,7 +459,7 @@ public final class StackDraft {
                     task.revision() == service.revision() && task.state() == TaskState.COMPLETE);
   }
 
-  /** A job without a schedule runs with each deployment that changes a service. */
+  /** Whether it is an unscheduled job, which runs in each deployment that changes a service. */
   private static boolean isPlainJob(ServiceStep step) {
     return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isAsked(spec));
   }

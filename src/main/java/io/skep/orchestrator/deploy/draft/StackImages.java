@@ -22,10 +22,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how each service of a stack gets its image: from a registry, pinned by its ID, or not at
- * all. It first says what nodes must be asked. {@link ImageChoice} has the rule.
+ * Decides how each service of a stack gets its image: from a registry, pinned by its ID and copied
+ * between nodes, or not at all. The caller first runs the node queries and registry lookups that
+ * this class lists. {@link ImageChoice} has the rules.
  *
- * @param reach for each service, how far its author's rights go
+ * @param reach what the permissions of the deployment's author allow for each service
  */
 public record StackImages(
     SwarmView view,
@@ -34,22 +35,15 @@ public record StackImages(
     ImageHints hints,
     Function<StackService, Reach> reach,
     ImageFacts facts) {
-  /** What may be done for a service. */
   public enum Reach {
-    /** Its author may not change it, so no node is asked. */
+    /** The author may not change the service, so no node is queried. */
     NOTHING,
-    /** Its author may not have images of this name sent. */
+    /** Nodes are queried, but the author may not have images of this name sent to nodes. */
     ASK,
     PIN
   }
 
-  /**
-   * A question to a registry.
-   *
-   * @param nodes those that ask it
-   * @param sent the login of the request; empty if it has none
-   * @param stored that of the service, if it is for this registry
-   */
+  /** A registry query for the nodes to make. The sent login may be empty, the stored one null. */
   public record Lookup(
       String service, String image, List<NodeId> nodes, String sent, @Nullable Sealed stored) {
     @Override
@@ -58,7 +52,6 @@ public record StackImages(
     }
   }
 
-  /** Returns how far these rights go for a service. */
   public static Reach reach(SwarmView view, StackService service, Rights rights) {
     ServiceSpec present = ServiceImage.present(view, service).map(Service::spec).orElse(null);
     Verb verb = present == null ? Verb.CREATE : Verb.UPDATE;
@@ -75,19 +68,18 @@ public record StackImages(
         : Reach.ASK;
   }
 
-  /** Returns the same with further answers. */
   public StackImages knowing(ImageFacts more) {
     return new StackImages(view, stack, options, hints, reach, more);
   }
 
-  /** Returns the same with further digests, by the images as the files name them. */
+  /** Returns a copy with more resolved digests, keyed by the image names in the files. */
   public StackImages resolving(Map<String, StackOptions.Resolved> more) {
     return new StackImages(view, stack, options.withImages(more), hints, reach, facts);
   }
 
   /**
-   * Returns the images whose registry has refused the client, each with a login that a service of
-   * this image has stored. Without a digest, the service would stay with its old release.
+   * Returns a stored login for each image whose registry rejected the client, so that the digest
+   * can be resolved with it. Without a digest, the service would keep its old image.
    */
   public Map<String, Sealed> storedLogins() {
     Map<String, Sealed> logins = new TreeMap<>();
@@ -103,17 +95,17 @@ public record StackImages(
         .filter(ServiceImage::isOpen);
   }
 
-  /** Returns the names that nodes must be asked for first. */
+  /** Returns the image names to look for on the nodes, which is the first step. */
   public List<String> names() {
     return images().flatMap(ServiceImage::names).distinct().sorted().toList();
   }
 
-  /** Returns the nodes to ask for these. */
+  /** Returns the nodes to query for {@link #names}. */
   public List<NodeId> nodes() {
     return images().flatMap(ServiceImage::nodes).distinct().sorted().toList();
   }
 
-  /** Returns what registries must be asked once the nodes have answered. */
+  /** Returns the registry lookups to make once the nodes have responded. */
   public List<Lookup> lookups() {
     return images().flatMap(image -> image.lookup().stream()).toList();
   }
@@ -130,7 +122,7 @@ public record StackImages(
     return options.withPins(pins);
   }
 
-  /** Adds the refusals and warnings to the draft that was made with {@link #pinned}. */
+  /** Adds the refusals and warnings to a draft that was planned with {@link #pinned}. */
   public Draft completed(Draft draft) {
     Remarks remarks = new Remarks();
     for (ServiceImage image : images().toList()) {

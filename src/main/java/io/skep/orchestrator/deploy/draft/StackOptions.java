@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a client says about a stack besides its Compose file. Images are named as in that file.
+ * The client's options for deploying a stack. Images are named as in the Compose file.
  *
- * @param prune whether services that the stack no longer has are removed, and old contents
- * @param images what their registries say about images
- * @param keepDigests whether a service keeps its digest as long as the name of its image stays
- * @param registryAuth the credentials for images; a service without any keeps its own
- * @param keepsVolumes whether the services that change are to keep their anonymous volumes
- * @param pins the images that are pinned by their IDs, by the names of their services
+ * @param prune whether to remove services that are not in the files, and old secrets and configs
+ * @param images the digests and platforms that registries have reported
+ * @param keepDigests whether a service keeps its digest as long as its image name is unchanged
+ * @param registryAuth the credentials by image; a service without any keeps its own
+ * @param keepsVolumes whether changed services are to keep their anonymous volumes
+ * @param pins the images that are deployed by ID instead of from a registry, by service name
  */
 public record StackOptions(
     boolean prune,
@@ -26,7 +26,6 @@ public record StackOptions(
     boolean keepsVolumes,
     KeptImages keptImages,
     Map<String, Pin> pins) {
-  /** Options that pin no image by its ID. */
   public StackOptions(
       boolean prune,
       Map<String, Resolved> images,
@@ -37,7 +36,7 @@ public record StackOptions(
     this(prune, images, keepDigests, registryAuth, keepsVolumes, keptImages, Map.of());
   }
 
-  /** An image of the nodes, and the platforms on which it runs. */
+  /** An image that nodes have locally, named by its ID, and the platforms on which it runs. */
   public record Pin(PinnedImage image, List<Platform> platforms) {}
 
   StackOptions withPins(Map<String, Pin> chosen) {
@@ -55,10 +54,10 @@ public record StackOptions(
     return Optional.ofNullable(pins.get(String.valueOf(declared.name())));
   }
 
-  /** What a tag stands for. */
+  /** What a registry has resolved a tag to. */
   public record Resolved(String digest, List<Platform> platforms) {}
 
-  /** Leaves the credentials out. */
+  /** Omits the credentials. */
   @Override
   public String toString() {
     return "StackOptions[" + images + "]";

@@ -15,11 +15,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * The {@code depends_on} of a stack's services, as its last deployment of files has recorded it.
- *
- * @param dependencies by the names of the services
- */
+/** The {@code depends_on} by service name, from the stack's last deployment of files. */
 record StackOrder(Map<String, List<Dependency>> dependencies) {
   static final StackOrder NONE = new StackOrder(Map.of());
 
@@ -43,12 +39,11 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
                         .collect(Collectors.toMap(ServiceStep::name, ServiceStep::dependencies))));
   }
 
-  /** Returns what a service itself depends on. */
   List<Dependency> direct(String service) {
     return dependencies.getOrDefault(service, List.of());
   }
 
-  /** Returns what a service depends on among the chosen ones, also by way of other services. */
+  /** Returns the service's selected dependencies, also through unselected services. */
   List<Dependency> among(Predicate<String> isChosen, String service) {
     Set<Dependency> found = new LinkedHashSet<>();
     Set<String> passed = new HashSet<>();

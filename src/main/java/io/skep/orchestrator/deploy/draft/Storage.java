@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A volume or a host path that a service mounts, and that a node can be asked for.
+ * A volume or a host path that a service mounts, and that a node can check for.
  *
  * @param created whether a node creates it if it is missing
- * @param local whether it may be on the disk of one node, and hold a service's data
+ * @param local whether it may be on the disk of a single node, and hold a service's data
  */
 record Storage(String source, String target, boolean writable, boolean created, boolean local) {
-  /** Returns those of a spec. Skep provides sockets itself, and only a node expands templates. */
+  /** Returns the spec's storage, except sockets (Skep provides them) and unexpanded templates. */
   static List<Storage> of(ServiceSpec spec) {
     return Holdings.mounts(spec.taskTemplate())
         .filter(mount -> !mount.namesSocket())
@@ -64,7 +64,7 @@ record Storage(String source, String target, boolean writable, boolean created, 
         : Stream.empty();
   }
 
-  /** Returns those that a step begins to mount, or to write to. */
+  /** Returns the storage that the step starts mounting, or starts writing to. */
   static List<Storage> newIn(ServiceStep step) {
     ServiceStep.Version from = step.from();
     ServiceStep.Version to = step.to();

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds what takes the place of the removed networks, secrets and configs that earlier specs name:
- * whatever has their name now. A network is created again if need be.
+ * Repairs an earlier spec that refers to removed networks, secrets or configs, by substituting the
+ * current object of the same name. A network is re-created if there is none.
  */
 final class Successors {
   private final SwarmView view;
@@ -30,16 +30,12 @@ final class Successors {
     this.ids = ids;
   }
 
-  /** Returns the networks that have to be created for the specs so far. */
+  /** Returns the networks that must be created for the specs processed so far. */
   List<NewNetwork> networks() {
     return List.copyOf(networks.values());
   }
 
-  /**
-   * Returns the spec with the successors of what is gone.
-   *
-   * @param missing gets each object that has none, in words
-   */
+  /** Returns the repaired spec. Reports each object without a replacement to {@code missing}. */
   ServiceSpec in(ServiceSpec spec, Consumer<String> missing) {
     return References.allExist(view, spec)
         ? spec

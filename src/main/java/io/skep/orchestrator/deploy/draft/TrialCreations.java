@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Creates the networks, secrets, configs and cluster volumes of a draft in a copy of the view. */
+/** Simulates the creation of a planned deployment's networks, secrets, configs and volumes. */
 record TrialCreations(
     List<NewNetwork> networks, List<PayloadStep> payloads, List<StackChanges.NewVolume> volumes) {
-  /** Returns the view with them, and names each that is refused. */
+  /** Returns a copy of the view with the objects. Reports each refusal to {@code problem}. */
   SwarmView in(SwarmView start, Meta meta, Consumer<String> problem) {
-    // Without new labels, as rights to what exists go by those that it has.
+    // Skip label updates, because permissions on existing objects depend on their current labels.
     StackChanges creations =
         new StackChanges(
             networks,

@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Finds the changes that take back a deployment which has ended. Whatever else has changed since is
- * kept; a later change of the same field is a problem.
+ * Plans the deployment that undoes a finished one. Unrelated later changes are kept; a later change
+ * to the same field is a conflict, which refuses the undo.
  */
 public final class UndoDraft {
   private final SwarmView view;
@@ -43,12 +43,13 @@ public final class UndoDraft {
     this.successors = new Successors(view, tools.past(), ids);
   }
 
-  /** Compares the reverse of these changes with the swarm. */
+  /** Compares the inverse of the given changes with the swarm. */
   public static Draft of(
       SwarmView view, DeploymentSpec spec, StackChanges made, StackDraft.Tools tools) {
     UndoDraft undo = new UndoDraft(view, tools);
     StackChanges reverse = Reversal.of(made, _ -> true, null);
-    // The undo of an undo is the first deployment again, and a reversal has lost its conditions.
+    // Undoing an undo repeats the original deployment, so restore its depends_on conditions, which
+    // the inverse has lost.
     Optional<StackChanges> first =
         Optional.ofNullable(spec.undoes()).flatMap(tools.past()::undoneBy);
     List<ServiceStep> services =
@@ -87,7 +88,7 @@ public final class UndoDraft {
     return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
   }
 
-  /** Later versions of a secret or config stay, so that the undo can be undone in turn. */
+  /** Whether to remove the object. New secret and config versions stay, for undoing the undo. */
   private boolean mustGo(SharedObject object) {
     return !view.isGone(object.persistenceId())
         && !VolumeSteps.needs(view, object)
@@ -97,7 +98,7 @@ public final class UndoDraft {
             .isEmpty();
   }
 
-  /** Goes by the name, as a service that was pruned and brought back has another id. */
+  /** Plans one step. Finds the service by name, because a pruned and restored one has a new ID. */
   private ServiceStep step(ServiceStep step) {
     ServiceId id = view.serviceNamed(step.name()).orElse(step.id());
     Service present = view.service(id).map(Versioned::value).orElse(null);
@@ -170,7 +171,7 @@ public final class UndoDraft {
     if (target.spec().equals(present.spec())) {
       return Optional.empty();
     }
-    // A namesake has no revision to return to.
+    // A re-created service of the same name has no revision to revert to.
     Action action = id.equals(step.id()) && target.revision() > 0 ? Action.REVERT : Action.UPDATE;
     return Optional.of(
         new ServiceStep(

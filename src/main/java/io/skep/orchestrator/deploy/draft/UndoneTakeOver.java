@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks that the containers which an undo would start again, and their data, are still there. */
+/** Checks that the Compose containers which an undo would restart, and their data, still exist. */
 final class UndoneTakeOver {
   private UndoneTakeOver() {}
 
@@ -21,7 +21,7 @@ final class UndoneTakeOver {
     return new InventoryQuery(List.of(), List.of(), List.of(), projects, List.of());
   }
 
-  /** Returns the undo without the containers that were removed, and with a warning for each. */
+  /** Drops removed containers from the undo, with a warning, and refuses it if data are missing. */
   static Draft completed(Draft undo, NodeFacts nodes) {
     List<String> warnings = new ArrayList<>();
     List<ContainerStep> starts = new ArrayList<>();
@@ -53,7 +53,10 @@ final class UndoneTakeOver {
         Stream.concat(undo.problems().stream(), withoutData).toList());
   }
 
-  /** Only the slots that took the place of containers count, not those of a later scaling. */
+  /**
+   * Returns why the container would start without its data. Only the slots that replaced containers
+   * count, not those added by later scaling.
+   */
   private static Optional<String> absentData(
       LocalData data, ContainerStep step, List<ContainerStep> all) {
     long containers = all.stream().filter(it -> it.service().equals(step.service())).count();

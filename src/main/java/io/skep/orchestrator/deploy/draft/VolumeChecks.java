@@ -32,10 +32,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what a deployment would do to data that its author is unlikely to want. */
+/**
+ * Warns of, or refuses, deployment steps that would abandon, split or corrupt local data. A "giver"
+ * stops writing to a volume, and a "taker" starts. A slot's "home" is its volume's node.
+ */
 record VolumeChecks(
     SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
-  /** Adds the findings about the steps themselves. */
   void check() {
     for (ServiceStep step : steps) {
       for (String volume : local(step.from())) {
@@ -70,7 +72,7 @@ record VolumeChecks(
         .forEach(to -> warnings.addAll(DataRisks.warnings(view, to.spec())));
   }
 
-  /** A program that looks for its files at the old path starts on an empty directory. */
+  /** Warns if a volume's mount path changes, because the program may look at the old path. */
   private void retargeted(ServiceStep step) {
     for (String volume : local(step.from()).stream().filter(local(step.to())::contains).toList()) {
       Set<String> now = SecondWriters.targets(requireNonNull(step.to()).spec(), volume);
@@ -85,7 +87,10 @@ record VolumeChecks(
     }
   }
 
-  /** A canary runs beside the old task of its slot, and only the homes show an image's volumes. */
+  /**
+   * Refuses canaries with anonymous volumes, because a canary runs beside its slot's old task.
+   * Checks the homes, because the spec does not show the volumes that the image declares.
+   */
   private void canaries(ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to != null
@@ -107,7 +112,7 @@ record VolumeChecks(
     }
   }
 
-  /** A host path may be on a shared file system, so another node is no reason to refuse. */
+  /** Only warns, even for another node, because a host path may be on a shared file system. */
   private void passedPaths(ServiceStep giver, ServiceStep taker) {
     for (String path : Holdings.passedStorage(giver, taker)) {
       if (path.startsWith("/")) {
@@ -130,9 +135,7 @@ record VolumeChecks(
     }
   }
 
-  /**
-   * Checks a volume whose last writer is a service that has given it up, and does not come back.
-   */
+  /** Checks a newly mounted volume whose last writer was a service that no longer mounts it. */
   private void inherited(String volume, ServiceStep taker) {
     view.shared().homes().services().keySet().stream()
         .filter(
@@ -158,8 +161,8 @@ record VolumeChecks(
   }
 
   /**
-   * Data is found by the name of its service, so another service needs constraints to find it. Adds
-   * a problem if it lacks them.
+   * Whether the taker is sure to start on a node with the data; adds a problem if not. Homes are
+   * recorded by service name, so another service needs constraints to find the data.
    */
   private boolean findsData(String volume, String giver, ServiceStep taker) {
     ServiceSpec spec = requireNonNull(taker.to()).spec();
@@ -219,8 +222,8 @@ record VolumeChecks(
   }
 
   /**
-   * Returns a warning for each volume whose users may run on different nodes. The draft must have
-   * its {@link DataPlacement} already, which usually keeps them together.
+   * Returns a warning for each volume whose services may run on different nodes. Call this after
+   * {@link DataPlacement}, which usually keeps them together.
    */
   static Stream<String> splitVolumes(Draft draft) {
     VolumeChecks checks =

@@ -10,15 +10,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Names the settings in which two specs of a cluster volume differ, as a Compose file calls them.
- */
+/** Lists the settings in which two cluster volume specs differ, by their Compose file keys. */
 final class VolumeDifferences {
   private final List<String> found = new ArrayList<>();
 
   private VolumeDifferences() {}
 
-  /** Options and labels are named without their values, which may be confidential. */
+  /** Lists options and labels without their values, which may be confidential. */
   static List<String> between(VolumeSpec present, VolumeSpec wanted) {
     VolumeDifferences all = new VolumeDifferences();
     ClusterVolumeSpec one = present.clusterVolumeSpec();

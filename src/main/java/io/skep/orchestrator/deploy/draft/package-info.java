@@ -1,4 +1,4 @@
-/** Compares a stack, or an earlier deployment, with the swarm and finds what must change. Pure. */
+/** Pure logic that plans a deployment (a "draft") by comparing a stack with the swarm. */
 @NullMarked
 package io.skep.orchestrator.deploy.draft;
 
