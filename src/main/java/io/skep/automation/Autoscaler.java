@@ -19,10 +19,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the load of a service is measured; {@link ScalingPlan} decides what follows from it.
+ * Decides when to measure the load of each autoscaled service; {@link ScalingPlan} turns a
+ * measurement into a replica count.
  *
- * <p>Intervals and cooldowns are counted in ticks, so a clock that jumps changes neither. The time
- * of day is used once for each service, to see how much of a cooldown passed under earlier leaders.
+ * <p>Intervals and cooldowns are counted in ticks, so a jump of the clock affects neither. The wall
+ * clock is read once per service, to see how much of its cooldown passed under earlier leaders.
  */
 public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
   private final Limits limits;
@@ -30,12 +31,11 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
   private final Map<ServiceId, Watch> watches =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
 
-  /** The sum of all ticks. All points in time are given by it. */
+  /** The sum of all ticks: the monotonic clock on which all times in this class are measured. */
   private Duration time = Duration.ZERO;
 
   private long questions;
 
-  /** What is remembered of one service. */
   private static final class Watch {
     final Troubles troubles;
     ServiceSpec spec;
@@ -47,7 +47,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
     Duration askedAt = Duration.ZERO;
     @Nullable ScalingPlan executing;
 
-    /** Whether it was scaled since the last tick, even if a user has taken that back. */
+    /** Whether the service was scaled since the last tick, even if a user has undone that. */
     boolean scaled;
 
     Watch(Service service) {
@@ -61,11 +61,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
     }
   }
 
-  /**
-   * Creates one that has seen no service.
-   *
-   * @param interval between two measurements of a service
-   */
+  /** {@code interval} is the time between two measurements of a service. */
   public Autoscaler(Limits limits, Duration interval) {
     this.limits = limits;
     this.interval = interval;
@@ -108,8 +104,8 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
   }
 
   /**
-   * The clocks of two leaders may differ by any amount. So what is left of the cooldown is never
-   * more than all of it, and never less than an interval.
+   * Starts tracking a service. The clocks of two leaders may differ by any amount, so the remaining
+   * cooldown is raised to at least one interval, and capped at the full cooldown.
    */
   private Watch firstSight(Service service, Instant now) {
     Watch watch = new Watch(service);
@@ -118,7 +114,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
     return watch;
   }
 
-  /** Starts the cooldown anew if the service has changed, or is still being updated. */
+  /** Restarts the cooldown if the service has changed or is still being updated. */
   private List<Step<LoadQuestion>> follow(Watch watch, Service service) {
     if (!watch.scaled && service.stable().hasSettled() && service.spec().equals(watch.spec)) {
       return List.of();
@@ -196,7 +192,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
     return watch == null ? List.of() : watch.troubles.raise(reason);
   }
 
-  /** Ends the wait for an answer; null if nobody waits for it any more. */
+  /** Clears the pending request and returns its service's state; null if the request is stale. */
   private @Nullable Watch waitingFor(LoadQuestion question) {
     Watch watch = watches.get(question.id());
     if (watch == null || !question.equals(watch.question)) {

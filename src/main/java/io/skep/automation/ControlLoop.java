@@ -8,46 +8,45 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Changes services by what is observed outside the swarm. A loop decides everything and does
- * nothing: its driver, an actor or the simulation, tells it what happens and takes the steps that
- * it returns. It remembers only what a new leader can do without. Not thread-safe.
+ * Changes services based on observations from outside the swarm, such as load or image digests. A
+ * loop makes the decisions but does no I/O: its driver (an actor or the simulation) feeds it events
+ * and executes the steps that it returns. Its state may be lost when the leader changes. Not
+ * thread-safe.
  *
- * @param <Q> a question to the outside
- * @param <A> its answer
+ * @param <Q> a request to an external system
+ * @param <A> the response
  */
 public interface ControlLoop<Q, A> {
   /** How often {@link #tick} should be called. */
   Duration TICK = Duration.ofSeconds(1);
 
-  /** How long a question may take. Then it is cancelled, and a later answer is ignored. */
+  /** After this time a request is cancelled, and a later response is ignored. */
   Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Returns its name, for the principal of its commands. */
+  /** Returns the name that the log records as the issuer of the loop's commands. */
   String name();
 
-  /** Whether a service with this spec asks for it. Thread-safe. */
+  /** Whether a service with this spec has opted in to this loop. Thread-safe. */
   boolean concerns(ServiceSpec spec);
 
   /**
-   * Lets time pass.
+   * Advances the loop's time.
    *
-   * @param passed the time since the last tick by a timer, which does not jump
-   * @param now the time of day, which may jump
+   * @param passed the monotonic time since the last tick
+   * @param now the wall-clock time, which may jump
    */
   List<Step<Q>> tick(SwarmView view, Duration passed, Instant now);
 
-  /** Takes the answer to a {@link Step.Ask}. */
   List<Step<Q>> observed(SwarmView view, Q question, A answer);
 
-  /** Takes the reason why a {@link Step.Ask} has no answer. */
   List<Step<Q>> failed(SwarmView view, Q question, String reason);
 
-  /** Takes the result of a {@link Step.Change}; the view holds what it wrote. */
+  /** Handles the result of a {@link Step.Change}; the view already shows its effect. */
   List<Step<Q>> executed(SwarmView view, Step.Change<Q> change, CommandResult result);
 
-  /** Whether it needs no tick until a service {@link #concerns} it. */
+  /** Whether the loop needs no ticks until a service opts in. */
   boolean isIdle();
 
-  /** Returns the troubles that last. */
+  /** Returns the unresolved problems of the loop's services. */
   List<Trouble> troubles();
 }

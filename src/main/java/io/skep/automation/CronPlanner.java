@@ -27,29 +27,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts the runs of scheduled jobs. The service records up to which time its runs have begun, so a
- * new leader neither repeats nor forgets one. Runs that become due during another run or an outage
+ * Starts the runs of scheduled jobs. The service records up to which time its runs have started, so
+ * a new leader neither repeats nor skips one. Runs that become due during another run or an outage
  * are merged into one late run.
  */
 public final class CronPlanner implements Planner<ServiceId> {
-  /** How late a run may be found after the clock was corrected, which leaves no record. */
+  /** How far back to search for a due run after a clock correction, which leaves no record. */
   private static final Duration LOOK_BACK = Plan.LONGEST_WAIT.multipliedBy(2);
 
   private final Limits limits;
 
-  /** Creates the planner with the default limits. */
   public CronPlanner() {
     this(Limits.DEFAULT);
   }
 
-  /** Creates the planner for an orchestrator with these limits. */
   public CronPlanner(Limits limits) {
     this.limits = limits;
   }
 
   /**
-   * Returns when the next run of a job is due; empty without a schedule, and while it is stopped.
-   * It is in the past while that run waits for the present one.
+   * Returns when a job's next run is due; empty if the job has no schedule or is stopped. The time
+   * is in the past while that run waits for the current run to finish.
    */
   public static Optional<Instant> nextRun(Service service, Instant now) {
     return Optional.ofNullable(service.automation().servedUntil())

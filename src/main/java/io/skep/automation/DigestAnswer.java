@@ -2,24 +2,23 @@ package io.skep.automation;
 
 import java.time.Duration;
 
-/** The answer to a {@link DigestQuestion}. Equal causes must have equal reasons. */
+/**
+ * The result of looking up an image tag's digest in a registry. The same cause must always give the
+ * same reason text, because a problem is logged once per distinct text.
+ */
 public sealed interface DigestAnswer {
   /** The tag has this digest, such as {@code sha256:…}. */
   record Found(String digest) implements DigestAnswer {}
 
-  /** The registry fails or does not know the tag, and would tell the engine the same. */
+  /** The registry fails or does not know the tag; a retry through Docker Engine would not help. */
   record Failed(String reason) implements DigestAnswer {}
 
-  /** The registry does not accept the login, or wants one. */
+  /** The registry rejects the credentials, or requires some. */
   record Refused(String reason) implements DigestAnswer {}
 
-  /**
-   * The registry wants fewer requests.
-   *
-   * @param retryAfter how long it wants none; zero if it does not say
-   */
+  /** The registry limits the request rate. {@code retryAfter} is zero if it names no delay. */
   record Throttled(String reason, Duration retryAfter) implements DigestAnswer {}
 
-  /** A HEAD request cannot tell the digest, but the engine may be able to. */
+  /** A HEAD request did not yield the digest, but Docker Engine may be able to fetch it. */
   record NeedsEngine(String reason) implements DigestAnswer {}
 }

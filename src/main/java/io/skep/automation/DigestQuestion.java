@@ -1,12 +1,12 @@
 package io.skep.automation;
 
 /**
- * Asks for the present digest of a tag.
+ * A request for the digest that an image tag currently has in its registry.
  *
- * @param number counts the questions of a tracker
- * @param image in its familiar form, with a tag and without a digest
+ * @param number the request's sequence number within its {@link ImageTracker}
+ * @param image the short name, such as {@code nginx:1.27}, with a tag and without a digest
  * @param credentials as in the header {@code X-Registry-Auth}; empty if there are none
- * @param viaEngine whether the engine is to fetch the manifest, which can count as a pull
+ * @param viaEngine whether Docker Engine fetches the manifest, which can count as a pull
  */
 public record DigestQuestion(long number, String image, String credentials, boolean viaEngine) {
   /** Omits the credentials. */

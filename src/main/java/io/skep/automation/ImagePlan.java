@@ -12,14 +12,11 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What the digest of a tag means for a service that follows it. */
+/** Decides whether to update a service that tracks an image tag to the tag's current digest. */
 public final class ImagePlan {
   private ImagePlan() {}
 
-  /**
-   * Returns the familiar name without its digest; empty if the image has only a digest, or is
-   * pinned by its ID.
-   */
+  /** Returns the short name with its tag; empty if the image has only a digest or an image ID. */
   public static Optional<String> tag(ServiceSpec spec) {
     String[] parts = spec.image().split("@", 2);
     return Optional.of(parts[0])
@@ -29,13 +26,13 @@ public final class ImagePlan {
         .filter(ImageName::isTagged);
   }
 
-  /** Whether a new image would cut a run of a job short. */
+  /** Whether updating the image would interrupt a running job. */
   public static boolean interrupts(SwarmView view, ServiceId id, Service service, Instant now) {
-    // Limits only hold tasks back, and a job whose tasks run is under way with any.
+    // The default limits will do: limits only delay tasks, so they cannot hide a running job.
     return service.spec().runsToCompletion() && JobRuns.isUnderWay(view, id, now, Limits.DEFAULT);
   }
 
-  /** Whether the service lacks a digest because it was rolled back from it. */
+  /** Whether the service does not use the digest because an update to it was rolled back. */
   static boolean holdsBack(Service service, String digest) {
     return !service.spec().image().endsWith("@" + digest)
         && service.automation().rolledBackDigests().contains(digest);

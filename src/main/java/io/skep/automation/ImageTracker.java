@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a service needs the digest of its tag. {@link Lookups} decides when registries are
- * asked, and {@link ImagePlan} what follows from a digest. Intervals are counted in ticks, so a
- * clock that jumps changes none.
+ * Updates services when the image tag that they track gets a new digest. This class decides when a
+ * service is due for a check, {@link Lookups} when registries are queried, and {@link ImagePlan}
+ * whether to update. Intervals are counted in ticks, so a jump of the clock does not affect them.
  */
 public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAnswer> {
   private static final String HELD_BACK = " was rolled back, and is not tried again";
@@ -37,12 +37,11 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
   private final Map<ServiceId, Watch> watches =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
 
-  /** The sum of all ticks. All points in time are given by it. */
+  /** The sum of all ticks: the monotonic clock on which all times in this class are measured. */
   private Duration time = Duration.ZERO;
 
   private Instant timeOfDay = Instant.EPOCH;
 
-  /** What is remembered of one service. */
   private static final class Watch {
     final Troubles troubles;
     @Nullable ServiceSpec spec;
@@ -52,13 +51,13 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     /** Null if the service cannot be tracked. */
     Lookups.@Nullable Key key;
 
-    /** Questions up to this number are used up, or older than the service's image. */
+    /** Requests up to this sequence number are already handled, or predate the service's image. */
     long usedUp;
 
-    /** When the registry was asked for the last answer that was used. */
+    /** When the request behind the last handled result was sent. */
     @Nullable Duration checkedAt;
 
-    /** The answer that a command is under way for. */
+    /** The result whose update command is in flight. */
     Lookups.@Nullable Result executing;
 
     Watch(Service service) {
@@ -67,9 +66,8 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
   }
 
   /**
-   * Creates one that has seen no service.
-   *
-   * @param secrets opens the credentials of services, which differ for equal ones when sealed
+   * Creates a tracker. It decrypts registry credentials before it compares them, because equal
+   * credentials have different ciphertexts.
    */
   public ImageTracker(Decrypter secrets) {
     this.secrets = secrets;
@@ -144,7 +142,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     return steps;
   }
 
-  /** Reads a service that has changed. */
+  /** Refreshes the state of a service if its spec or credentials have changed. */
   private List<Step<DigestQuestion>> follow(Watch watch, Service service) {
     ServiceSpec spec = service.spec();
     Sealed credentials = service.registryAuth();
@@ -187,7 +185,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
         && (watch.checkedAt == null || time.compareTo(watch.checkedAt.plus(watch.interval)) >= 0);
   }
 
-  /** A slow answer is good for as long as it may have taken. */
+  /** Whether a result is unhandled and recent. Allows for a request that took the full timeout. */
   private boolean isNews(Watch watch, Lookups.Result result) {
     Duration life = Durations.max(watch.interval, PATIENCE.multipliedBy(2));
     return result.number() > watch.usedUp && time.compareTo(result.askedAt().plus(life)) < 0;
@@ -223,7 +221,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     }
     watch.executing = null;
     Optional<String> refusal = Troubles.of(outcome);
-    // After a lost race the service is still due, and the next tick tries again.
+    // After a concurrent change the service is still due, so the next tick tries again.
     return refusal.isPresent() || outcome instanceof CommandResult.Done
         ? conclude(watch, result, refusal)
         : List.of();
@@ -235,7 +233,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
       return List.of();
     }
     watch.usedUp = Math.max(watch.usedUp, result.number());
-    // Without a digest the service stays due, and the lookup's back-off sets the pace.
+    // Without a digest the service stays due, and the lookup's backoff limits the retries.
     watch.checkedAt = result.digest() == null ? null : result.askedAt();
     Optional<String> trouble = refusal.or(() -> Optional.ofNullable(result.trouble()));
     if (trouble.isEmpty()) {

@@ -5,17 +5,16 @@ import io.skep.model.TaskId;
 import java.util.List;
 
 /**
- * Asks for the load of a service.
+ * The autoscaler's request to measure the load of a service.
  *
- * @param number counts the questions of an autoscaler
- * @param revision that of the service when it was asked
- * @param running how many of its tasks ran then
- * @param sample the running tasks to measure; none if neither CPU nor memory has a target
+ * @param number the request's sequence number within its {@link Autoscaler}
+ * @param revision the service's revision at the time of the request
+ * @param running how many of the service's tasks were running at that time
+ * @param sample the running tasks to measure; empty if neither CPU nor memory has a target
  * @param query the PromQL query; empty if there is none
  */
 public record LoadQuestion(
     long number, ServiceId id, long revision, int running, List<TaskId> sample, String query) {
-  /** Copies the list. */
   public LoadQuestion {
     sample = List.copyOf(sample);
   }

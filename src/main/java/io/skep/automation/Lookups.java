@@ -13,32 +13,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when registries are asked: once for all services with the same tag and credentials, less
- * often after errors, and through the engine only if need be. Points in time are sums of ticks.
+ * Schedules the registry lookups of image digests: one for all services with the same tag and
+ * credentials, with backoff after errors. A lookup is a HEAD request, and falls back to Docker
+ * Engine only if that cannot yield the digest. Times are on the caller's monotonic clock.
  */
 final class Lookups {
-  /** Docker Hub limits all requests of an address, be they pulls or not. */
+  /** The minimum interval for Docker Hub, which rate-limits all requests, not only pulls. */
   private static final Duration HUB_INTERVAL = Duration.ofMinutes(1);
 
-  /** The least time between two manifests that the engine fetches for one tag. */
+  /** The minimum time between two manifest fetches by the engine for one tag. */
   private static final Duration ENGINE_INTERVAL = Duration.ofHours(1);
 
-  /** The same if the engine has failed too, as it does while the registry is down. */
+  /** The delay after a failed fetch by the engine, as when the registry is down. */
   private static final Duration ENGINE_RETRY = Duration.ofMinutes(10);
 
   private static final Duration LONGEST_BACK_OFF = Duration.ofHours(1);
   private static final int MOST_DOUBLINGS = 5;
   private static final Duration LONGEST_RETRY_AFTER = Duration.ofHours(6);
 
-  /** How many questions a registry gets at a time with the same credentials. */
+  /** The limit on concurrent requests per registry and credentials. */
   private static final int AT_ONCE = 4;
 
   private static final String COST =
       "; the engine fetches the manifest instead, at most once an hour, as that can count as a pull";
 
-  /** What services share a lookup by. */
+  /** Services with equal keys share one lookup. */
   record Key(String image, String credentials) {
-    /** What a registry throttles. */
+    /** Returns the registry and the credentials, which is the unit that a registry throttles. */
     Key account() {
       return new Key(ImageName.registry(image), credentials);
     }
@@ -50,11 +51,11 @@ final class Lookups {
   }
 
   /**
-   * The last word on a tag.
+   * The latest outcome of a lookup.
    *
-   * @param number that of the question
-   * @param digest null if it is unknown
-   * @param trouble why the digest is unknown, or what it has cost
+   * @param number the sequence number of the request
+   * @param digest null if the lookup failed
+   * @param trouble why the lookup failed, or a warning that it needed the engine; otherwise null
    */
   record Result(
       Key key, long number, Duration askedAt, @Nullable String digest, @Nullable String trouble) {}
@@ -88,12 +89,11 @@ final class Lookups {
   private final Map<Key, Duration> throttledUntil = new HashMap<>();
   private long questions;
 
-  /** Returns the least time between two checks of a tag, whatever a label says. */
+  /** Returns the minimum time between two checks of a tag, whatever a service's label says. */
   static Duration leastInterval(String image) {
     return ImageName.registry(image).isEmpty() ? HUB_INTERVAL : ControlLoop.TICK;
   }
 
-  /** Returns the number of the last question. */
   long asked() {
     return questions;
   }
@@ -102,7 +102,7 @@ final class Lookups {
     return Optional.ofNullable(lookups.get(key)).map(lookup -> lookup.result);
   }
 
-  /** Ends the lookups that no service shares any more, and the questions that take too long. */
+  /** Drops the lookups that no service uses any more, and cancels requests that have timed out. */
   List<Step<DigestQuestion>> tidy(Set<Key> used, Duration time) {
     List<Step<DigestQuestion>> steps = new ArrayList<>();
     lookups.forEach(
@@ -120,9 +120,9 @@ final class Lookups {
   }
 
   /**
-   * Asks for those tags that may be asked for, the longest neglected first.
+   * Starts the requests that backoff and throttling allow, least recently requested first.
    *
-   * @param wanted with the shortest interval of the services that wait for each
+   * @param wanted the due lookups, each with the shortest interval of the services that wait for it
    */
   List<Step<DigestQuestion>> ask(Map<Key, Duration> wanted, Duration time) {
     wanted.keySet().forEach(key -> lookups.computeIfAbsent(key, Lookup::new));
@@ -159,7 +159,7 @@ final class Lookups {
     return new Step.Ask<>(lookup.question);
   }
 
-  /** Takes an answer, and returns the question to the engine if there is to be one. */
+  /** Handles a response, and returns the fallback request to the engine if one is needed. */
   List<Step<DigestQuestion>> answer(DigestQuestion question, DigestAnswer answer, Duration time) {
     Lookup lookup = lookups.get(new Key(question.image(), question.credentials()));
     if (lookup == null || !question.equals(lookup.question)) {
@@ -184,7 +184,7 @@ final class Lookups {
             retryAfter.isPositive()
                 ? Durations.min(retryAfter, LONGEST_RETRY_AFTER)
                 : backOff(lookup);
-        // The present tick has partly passed.
+        // Add a tick, because part of the current one has already passed.
         Duration until = time.plus(wait).plus(ControlLoop.TICK);
         throttledUntil.merge(lookup.account, until, Durations::max);
       }

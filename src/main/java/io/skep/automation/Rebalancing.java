@@ -38,13 +38,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Moves tasks of a replicated service to nodes that have fewer. That is an update which changes
- * only a label: it marks the tasks of some slots as outdated. So it has the service's own
- * parallelism, delay and order, and goes on under another leader.
+ * A plan to move tasks of a replicated service to nodes that have fewer. It runs as an ordinary
+ * update that changes only a label, which marks the tasks of some slots as outdated. So it uses the
+ * service's parallelism, delay and order, and survives a change of leader.
  *
- * @param spec the one to update the service to
- * @param command makes that update, unless the service has changed meanwhile
- * @param end the swarm afterwards, by the {@link Forecast}
+ * @param spec the spec to update the service to
+ * @param command makes that update, unless the service has changed in the meantime
+ * @param end the swarm state after the update, as the {@link Forecast} predicts it
  */
 public record Rebalancing(
     ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView end) {
@@ -53,7 +53,7 @@ public record Rebalancing(
   /** A task that is expected to move. */
   public record Move(long slot, NodeId from, NodeId to, List<LeftData> leftBehind) {}
 
-  /** The tasks on a node; the scheduler looks at those of the service first. */
+  /** A node's count of the service's tasks and of all tasks, ordered as by the scheduler. */
   private record Tasks(long own, long all) {
     static final Comparator<Tasks> ORDER =
         Comparator.comparingLong(Tasks::own).thenComparingLong(Tasks::all);
@@ -64,9 +64,9 @@ public record Rebalancing(
   }
 
   /**
-   * Returns why a service must stay where it is; empty if it may move.
+   * Returns why a service must not be rebalanced; empty if it may be.
    *
-   * @param isNamed whether the user has asked for this very service
+   * @param isNamed whether the user named this service, instead of rebalancing all services
    */
   public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean isNamed) {
     Service service = view.service(id).orElseThrow().value();
@@ -74,7 +74,7 @@ public record Rebalancing(
     if (!service.hasSettled()) {
       return Optional.of("its update is not complete");
     }
-    // A request to rebalance is about all services, so nobody has approved it for this one.
+    // A rebalance request covers all services, so nobody has approved it for this one.
     if (view.policy().protectsServiceBy(Immutable.sortedOrEmpty(spec.labels()))) {
       return Optional.of("its changes need approval");
     }
@@ -93,7 +93,7 @@ public record Rebalancing(
         : Optional.of(dataAdvice(spec));
   }
 
-  /** A move takes local volumes along, but not the files of a bind mount. */
+  /** Suggests {@code skep data move}, which copies local volumes but not bind mounts. */
   private static String dataAdvice(ServiceSpec spec) {
     TaskSpec template = spec.taskTemplate();
     return "its data would stay behind"
@@ -102,7 +102,7 @@ public record Rebalancing(
             : "; 'skep data move' moves a task together with its volumes");
   }
 
-  /** A cluster volume follows its task. */
+  /** Whether a moved task would leave written data behind. Cluster volumes follow their task. */
   private static boolean leavesData(ServiceSpec spec) {
     return Optional.ofNullable(spec.taskTemplate())
         .map(TaskSpec::containerSpec)
@@ -117,8 +117,8 @@ public record Rebalancing(
   }
 
   /**
-   * Plans up to 200 moves; empty if the service is not replicated, if the scheduler would not
-   * spread it more evenly, or if the effort is used up.
+   * Plans up to {@link #MOST_MOVES} moves. Empty if the service is not replicated, if the scheduler
+   * would not spread it more evenly, or if the computation budget ({@code effort}) runs out.
    */
   public static Optional<Rebalancing> of(
       SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, Effort effort) {
@@ -127,7 +127,7 @@ public record Rebalancing(
       return Optional.empty();
     }
     Map<Long, NodeId> before = places(view, id);
-    // Resources, ports and preferences may send a task back to its node. It need not restart then.
+    // Drop slots that resources, ports or preferences would send back to the same node, and retry.
     for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
       ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
       Forecast.Outcome outcome =
@@ -169,7 +169,7 @@ public record Rebalancing(
     return Optional.empty();
   }
 
-  /** Takes slots from the fullest node, as long as that would not make the emptiest as full. */
+  /** Picks slots from the fullest node for as long as moving one improves the balance. */
   private static List<Long> surplus(SwarmView view, ServiceId id, Service service) {
     TaskSpec template = service.spec().taskTemplate();
     Placement placement = template == null ? null : template.placement();
@@ -225,7 +225,7 @@ public record Rebalancing(
         .reduce(new Tasks(0, 0), Tasks::plus);
   }
 
-  /** The sums of the squares, which are smallest if all nodes have the same. */
+  /** Returns the sums of the squared task counts, which are smallest for an even spread. */
   private static Tasks unevenness(SwarmView view, ServiceId id) {
     return view.nodes().keySet().stream()
         .map(node -> load(view, id, node))

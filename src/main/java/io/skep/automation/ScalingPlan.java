@@ -26,23 +26,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a service is scaled, by the rule of Kubernetes' Horizontal Pod Autoscaler: to as many
- * replicas as bring the load of each to its target.
+ * An autoscaling decision, by the rule of Kubernetes' Horizontal Pod Autoscaler: use as many
+ * replicas as bring the load per replica to its target.
  *
- * @param change null if the replicas stay
- * @param held the limit of the swarm that allows fewer replicas than are needed
+ * @param change null if the replica count stays the same
+ * @param held the swarm limit that allows fewer replicas than are needed; null if there is none
  */
 public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable Exceeded held) {
-  /** A load within this share of the target changes nothing. */
+  /** A load within this fraction of the target changes nothing. */
   private static final double TOLERANCE = 0.1;
 
   private static final int SAMPLE = 10;
   private static final ScalingPlan NOTHING = new ScalingPlan(null, null);
 
   /**
-   * Returns what to measure.
+   * Returns the request for the next measurement.
    *
-   * @param round counts the measurements of this service, so that each takes the next tasks
+   * @param round counts the service's measurements, so that the sample rotates through its tasks
    */
   static LoadQuestion question(
       SwarmView view, ServiceId id, Autoscaling scaling, long number, long round) {
@@ -65,7 +65,7 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
     return new LoadQuestion(number, id, revision, running.size(), sample, scaling.query());
   }
 
-  /** Plans by a load. It is worthless if the service has changed since the question. */
+  /** Plans from a measured load, which is ignored if the service has changed since the request. */
   public static ScalingPlan of(SwarmView view, Limits limits, LoadQuestion question, Load load) {
     Service service = view.service(question.id()).map(it -> it.value()).orElse(null);
     Autoscaling scaling = service == null ? null : Autoscaling.of(service.spec()).orElse(null);
@@ -91,20 +91,20 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
     String reason =
         loads(scaling, question, load)
             + (wanted < asked ? "; its cluster volumes suffice for " + room : "");
-    // Tasks that fail or still start have no load, which is no reason to want fewer.
+    // Don't scale down for tasks that are failing or starting: they only seem to have no load.
     return wanted < present && wanted >= question.running()
         ? NOTHING
         : towards(view, limits, question.id(), wanted, reason);
   }
 
-  /** Plans for a service outside its bounds, which takes neither a load nor a cooldown. */
+  /** Scales a service back to within its minimum and maximum, regardless of load and cooldown. */
   static ScalingPlan intoBounds(SwarmView view, Limits limits, ServiceId id, Autoscaling scaling) {
     long present = view.service(id).orElseThrow().value().spec().replicas().orElse(0L);
     String reason = "the replicas must be between " + scaling.min() + " and " + scaling.max();
     return towards(view, limits, id, scaling.within(present), reason);
   }
 
-  /** Returns the replicas for a load that is right for {@code needed} tasks. */
+  /** Returns the replica count for a load that would put {@code needed} tasks exactly on target. */
   static long replicas(Autoscaling scaling, long present, double needed) {
     boolean near = Math.abs(needed - present) <= TOLERANCE * present;
     return Math.clamp(near ? present : (long) Math.ceil(needed), scaling.min(), scaling.max());
@@ -131,7 +131,7 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
         .collect(Collectors.joining("; "));
   }
 
-  /** Goes as far as the limits of the swarm allow. */
+  /** Scales toward the desired count; finds by binary search the most that swarm limits allow. */
   private static ScalingPlan towards(
       SwarmView view, Limits limits, ServiceId id, long wanted, String reason) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();

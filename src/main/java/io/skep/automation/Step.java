@@ -9,24 +9,24 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 
 /**
- * What the driver of a {@link ControlLoop} has to do.
+ * An action that a {@link ControlLoop} (autoscaler or image tracker) has its driver execute.
  *
- * @param <Q> a question to the outside
+ * @param <Q> a request to an external system, such as a registry
  */
 public sealed interface Step<Q> {
-  /** Find the answer, without waiting for it. No two questions of a loop are equal. */
+  /** Send the request asynchronously. No two requests of a loop are equal. */
   record Ask<Q>(Q question) implements Step<Q> {}
 
-  /** Stop looking for the answer. */
+  /** Cancel a request that is in flight. */
   record Cancel<Q>(Q question) implements Step<Q> {}
 
   /**
-   * Send the command, which is refused if the service has changed meanwhile.
+   * Send the command, which is refused if the service has changed in the meantime.
    *
-   * @param reason the words of its cause
+   * @param reason the text that the log records as the command's cause
    */
   record Change<Q>(ServiceId id, ServiceCommand command, String reason) implements Step<Q> {
-    /** Returns the change of a service, as it is in this view, to another spec. */
+    /** Returns the change of a service from its revision in this view to another spec. */
     static <Q> Change<Q> to(
         SwarmView view, ServiceId id, Automatic.Kind kind, ServiceSpec spec, String reason) {
       Versioned<Service> entry = view.service(id).orElseThrow();
@@ -38,6 +38,6 @@ public sealed interface Step<Q> {
     }
   }
 
-  /** Record the trouble in the log. */
+  /** Record the problem in the log. */
   record Report<Q>(Trouble trouble) implements Step<Q> {}
 }

@@ -4,15 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Why a service does not get what its labels ask for.
- *
- * @param service its name
- */
+/** Why the autoscaling or image tracking that a service's labels request does not work. */
 public record Trouble(String service, String text) {
   private static final int MOST_SHOWN = 3;
 
-  /** Puts troubles into one line; empty if there are none. */
+  /** Summarizes the problems in one line; empty if there are none. */
   public static Optional<String> summary(List<Trouble> troubles) {
     String first =
         troubles.stream()

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The troubles of one service. Each is reported once, until the service is free of them. */
+/**
+ * Tracks one service's autoscaling or image tracking problem; logs each text once until cleared.
+ */
 final class Troubles {
-  /** A text that differs each time must not fill the log. */
+  /** Keeps a text that differs each time from filling the log. */
   private static final int MOST_REPORTS = 8;
 
   private static final int LONGEST = 2_000;
@@ -28,7 +30,9 @@ final class Troubles {
     this.service = service;
   }
 
-  /** Returns why a command was refused; empty if it has only lost a race, or was not refused. */
+  /**
+   * Returns why a command was refused; empty if it was accepted, or lost to a concurrent change.
+   */
   static Optional<String> of(CommandResult result) {
     return result instanceof CommandResult.Refused(var why)
             && !(why instanceof ObjectRejection.OutOfSequence)
@@ -37,7 +41,7 @@ final class Troubles {
         : Optional.empty();
   }
 
-  /** Makes this the present trouble, and returns its report if it is news. */
+  /** Sets the current problem, and returns a step that logs it unless it was already logged. */
   <Q> List<Step<Q>> raise(String text) {
     String brief = PlainText.shortened(text, LONGEST + 1);
     present = new Trouble(service, brief.replaceAll("\\p{C}", " "));
@@ -46,7 +50,7 @@ final class Troubles {
         : List.of();
   }
 
-  /** Makes a paused update the present trouble for as long as it lasts. */
+  /** Raises a problem while the service's update is paused, and clears it afterwards. */
   <Q> List<Step<Q>> followPause(Service now) {
     if (now.hasPaused() && !now.hasSettled()) {
       return raise(PAUSED);

@@ -9,13 +9,11 @@ import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
 import java.util.List;
 
-/** Counts the replicas for which a service has cluster volumes. */
+/** Computes how many replicas a service can have before it runs out of cluster volumes. */
 final class VolumeRoom {
   private VolumeRoom() {}
 
-  /**
-   * Returns the most; {@link Long#MAX_VALUE} if its tasks can share their volumes, or have none.
-   */
+  /** Returns {@link Long#MAX_VALUE} if the tasks can share their volumes, or have none. */
   static long of(SwarmView view, ServiceId id, ServiceSpec spec) {
     Volumes all = view.shared().volumes();
     List<ClusterMount> mounts = ClusterMount.of(spec.taskTemplate());

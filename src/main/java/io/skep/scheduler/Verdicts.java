@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Creates the verdicts on all nodes for one group of tasks. */
+/** Builds a {@link Verdict} for each node: whether it can run a group's tasks, and its rank. */
 final class Verdicts {
   private final Collection<NodeInfo> nodes;
   private final TaskGroup group;
@@ -94,7 +94,7 @@ final class Verdicts {
     return branches;
   }
 
-  /** Adds the check that only the node with the task's data passes, and puts that node first. */
+  /** Adds a check that only the node with the task's volume or container passes; ranks it first. */
   static List<Verdict> boundTo(NodeId home, String kept, List<Verdict> verdicts) {
     return verdicts.stream()
         .map(

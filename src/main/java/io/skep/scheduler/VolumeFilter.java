@@ -27,21 +27,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts the nodes on which one task can get a cluster volume for each of its mounts.
  *
- * @param ignored the tasks that will have stopped before this one starts
+ * @param ignored matches the tasks that will have stopped before this one starts
  */
 record VolumeFilter(
     VolumeUses uses, Task task, List<ClusterMount> mounts, Predicate<VolumeUses.Use> ignored)
     implements Filter {
   private static final int MOST_REASONS = 2;
 
-  /**
-   * The volumes for a task on a node.
-   *
-   * @param refusal why there are none; null if there are
-   */
+  /** The volumes for a task on a node, or, if {@code refusal} is not null, why it gets none. */
   record Choice(List<TaskVolume> volumes, @Nullable String refusal) {}
 
-  /** Returns the filter of a task. It never runs beside the one that it replaces. */
+  /** Returns a task's filter, which ignores the task it replaces; the two never run together. */
   static VolumeFilter of(VolumeUses uses, Task task) {
     return new VolumeFilter(
         uses,
@@ -81,7 +77,7 @@ record VolumeFilter(
     return Objects.requireNonNullElse(choose(node).refusal(), "");
   }
 
-  /** Returns what Swarm's message leaves out, to be appended to it. */
+  /** Returns the detailed reasons for refusing these nodes, to be appended to Swarm's message. */
   String reasons(Stream<NodeInfo> nodes) {
     String all =
         nodes
@@ -117,7 +113,7 @@ record VolumeFilter(
     return "no volume of group " + group + " is free; for example, ";
   }
 
-  /** Whether the task would find a volume on the node that cannot be on two at a time. */
+  /** Whether a chosen single-node volume is already attached to this node. */
   boolean savesAMove(NodeInfo node) {
     return choose(node).volumes().stream()
         .map(each -> volume(each.id()))
@@ -205,7 +201,7 @@ record VolumeFilter(
                     use.task().slotName(),
                     hostname(use.node()),
                     clashes ? "sharing " + mode.sharing() : "scope single");
-        // The task's own predecessor is named only if no other one is in the way.
+        // Name the task's own predecessor only if no other task blocks it.
         if (!use.precedes(task)) {
           break;
         }

@@ -11,20 +11,20 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Optional;
 
-/** Which tasks give up a volume that is on one node at a time, when it is needed on another. */
+/**
+ * Decides when a task must stop and release a single-node cluster volume, because another task
+ * needs the volume on another node. The <em>holder</em> has the volume on the node {@code from};
+ * the <em>requester</em> needs it on the node {@code to}, and starts only after all holders stop.
+ */
 public final class VolumeMoves {
   private VolumeMoves() {}
 
-  /**
-   * Whether a task stops, so that its replacement follows the first one to another node.
-   *
-   * @param first the task that needs the volume there, and cannot start before all have stopped
-   */
+  /** Whether the holder stops, so that its replacement follows the requester. */
   public static boolean makesWay(SwarmView view, Task holder, Task first, NodeId from, NodeId to) {
     return mustLeave(view, holder, first, from) || mayFollow(view, holder, first, from, to);
   }
 
-  /** Whether its node is down or drained, or an update under way rules that out. */
+  /** Whether the holder's node is down or drained, or its service's newer spec excludes it. */
   static boolean mustLeave(SwarmView view, Task holder, Task first, NodeId from) {
     Node node = view.node(from).map(Versioned::value).orElse(null);
     if (node == null || node.isDown()) {
@@ -37,7 +37,7 @@ public final class VolumeMoves {
                 .isPresent());
   }
 
-  /** Returns what would replace a task. Its own constraints may be older than its service's. */
+  /** Returns the holder's replacement, whose constraints may be newer than the holder's. */
   static Optional<TaskGroup> successor(SwarmView view, Task holder) {
     return view.service(holder.serviceId())
         .map(Versioned::value)
@@ -47,9 +47,9 @@ public final class VolumeMoves {
   }
 
   /**
-   * Whether the constraints of the first task rule its node out, while its own admit the other.
-   * Neither can undo such a move. A task stays if it would not be replaced, or has further storage
-   * that it might not find.
+   * Whether the requester's constraints exclude the holder's node, while the holder's allow the
+   * requester's node; such a move cannot bounce back. A holder stays if it would not be replaced,
+   * or if it has other storage that it might lose.
    */
   static boolean mayFollow(SwarmView view, Task holder, Task first, NodeId from, NodeId to) {
     return !holder.serviceId().equals(first.serviceId())
@@ -63,7 +63,7 @@ public final class VolumeMoves {
         && LocalVolumes.of(holder.spec()).isEmpty();
   }
 
-  /** A job or a command stops nothing, as it would have the volume only for a while. */
+  /** False for jobs and one-off tasks, which need a volume too briefly to displace anything. */
   private static boolean lasts(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .filter(service -> !service.value().spec().runsToCompletion())

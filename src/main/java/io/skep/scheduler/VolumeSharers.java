@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The other services that will have to run on a task's node, as they share its cluster volume. */
+/** Finds the services that must run on a task's node because they share a single-node volume. */
 public final class VolumeSharers {
   private VolumeSharers() {}
 
-  /** Returns their constraints, also of those that a deployment under way is about to bring. */
+  /** Returns the sharing services' constraints, using the new specs of deployments in progress. */
   static List<ConstraintFilter> constraints(SwarmView view, Task task) {
     Volumes volumes = view.shared().volumes();
     Set<String> shared =
@@ -55,7 +55,7 @@ public final class VolumeSharers {
         .toList();
   }
 
-  /** Warns if the constraints of a spec rule out the node on which they have the volume now. */
+  /** Warns if a spec's constraints exclude the node on which other services use its volume. */
   public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     String outcome =
         spec.runsToCompletion()
@@ -76,7 +76,9 @@ public final class VolumeSharers {
     return warnings;
   }
 
-  /** Returns the node on which other services have a volume that this spec needs elsewhere. */
+  /**
+   * Returns the hostname at which other services use the volume, if the spec excludes that node.
+   */
   private static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
     Volumes volumes = view.shared().volumes();
     Volume volume = volumes.get(id).orElseThrow();

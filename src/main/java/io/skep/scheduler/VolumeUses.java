@@ -21,18 +21,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which tasks need which cluster volume on which node, during one round. Tasks that were told to
- * stop do not count: a task that takes their place waits on its node until the volume is free. Only
- * their own successors have the first choice, so that no waiting task takes a volume at a restart.
+ * Tracks which tasks need which cluster volume on which node, during one scheduling round.
+ *
+ * <p>A task that was told to stop counts only until the scheduler has tried to place its
+ * replacement, so that no other waiting task takes the volume during a restart. After that the
+ * volume can be assigned, and its next user waits on its node until the volume is free.
  */
 final class VolumeUses {
   private final SwarmView view;
   private final Map<VolumeId, List<Use>> byVolume = new HashMap<>();
   private final Map<NodeId, Set<VolumeId>> byNode = new HashMap<>();
 
-  /** A task that needs a volume. */
   record Use(TaskId id, Task task, NodeId node, boolean writes) {
-    /** Whether it is of the same slot as a task that has no node yet. */
+    /** Whether this use belongs to the slot of the given pending task. */
     boolean precedes(Task other) {
       return task.serviceId().equals(other.serviceId())
           && task.slot() == other.slot()
@@ -73,7 +74,7 @@ final class VolumeUses {
                 new Use(id, task, Objects.requireNonNull(task.nodeId()), task.writesTo(volume)));
   }
 
-  /** Whether the task's successor is still to be created, or to be tried for the first time. */
+  /** Whether the task's replacement is yet to be created, or to be scheduled for the first time. */
   private boolean isBeingReplaced(Task task) {
     return task.desired() == TaskState.RUNNING
         || (task.desired() == TaskState.SHUTDOWN
@@ -96,7 +97,7 @@ final class VolumeUses {
                 .collect(Collectors.toCollection(HashSet::new)));
   }
 
-  /** Notes a task that this round has placed. */
+  /** Records a task that this round has placed. */
   void add(TaskId id, Task task, NodeId node, List<TaskVolume> volumes) {
     List<ClusterMount> mounts = volumes.isEmpty() ? List.of() : ClusterMount.of(task.spec());
     for (int i = 0; i < volumes.size(); i++) {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans the runs of the jobs that have another spec in the question. Their recorded runs are of no
- * use, as the schedule may be another one too.
+ * In a what-if replay, plans the runs of the scheduled jobs whose specs the user has changed. Their
+ * recorded runs cannot be reused, because the schedule may have changed too.
  */
 record ChangedSchedules(CronPlanner cron, Set<ServiceId> changed) implements Planner<ServiceId> {
   @Override
@@ -30,7 +30,7 @@ record ChangedSchedules(CronPlanner cron, Set<ServiceId> changed) implements Pla
     return changed.isEmpty() ? Set.of() : only(cron.touched(before, after, event));
   }
 
-  /** Returns none: the event that gives a job its other spec calls for its first plan. */
+  /** Returns none, because the event that changes a job's spec triggers its first plan. */
   @Override
   public Set<ServiceId> all(SwarmView view) {
     return Set.of();

@@ -40,41 +40,32 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is different from the recorded time, from its start on.
+ * The hypothetical changes that a what-if replay applies to the recorded history.
  *
  * @param without nodes that are removed at the start, or never join
  * @param added nodes that join at the start
- * @param specs what services are updated to at the start, or created with; later updates by users
- *     are left out, and those of automation change these specs
+ * @param specs the specs that services are updated to at the start, or created with. Later updates
+ *     by users are skipped; those by automation are applied on top of these specs.
  */
 public record Changes(
     Set<NodeId> without, List<NewNodes> added, Map<ServiceId, ServiceSpec> specs) {
-  /** No changes. */
   public static final Changes NONE = new Changes(Set.of(), List.of(), Map.of());
 
-  /** Copies the collections, in a fixed order. */
+  /** Sorts the collections, so that the replay is deterministic. */
   public Changes {
     without = new TreeSet<>(without);
     added = List.copyOf(added);
     specs = new TreeMap<>(specs);
   }
 
-  /**
-   * Identical nodes. Platform and plugins are those of a present node; they have no labels.
-   *
-   * @param nanoCpus CPUs of each, in 1e-9
-   * @param memoryBytes memory of each
-   */
+  /** Identical nodes of this size, with an existing node's platform and plugins, and no labels. */
   public record NewNodes(int count, long nanoCpus, long memoryBytes) {}
 
-  /** Whether there is nothing different. */
   public boolean isEmpty() {
     return without.isEmpty() && added.isEmpty() && specs.isEmpty();
   }
 
-  /**
-   * Returns the changed events from outside: first those of the changes, then the recorded ones.
-   */
+  /** Returns the replay's input: the events for these changes, then the adjusted recorded ones. */
   List<Input> applied(SwarmView view, Instant start, List<Input> recorded) {
     Meta meta =
         new Meta(start, Principal.system("what-if"), Cause.command("what-if", "a question"));
@@ -140,7 +131,7 @@ public record Changes(
         .withDrivers(like == null ? List.of() : like.csiInfo());
   }
 
-  /** Returns what a recorded event becomes; null if it does not happen. */
+  /** Adjusts a recorded event to these changes; returns null to drop it. */
   private @Nullable Input changed(Input input) {
     LoggedEvent event = input.event();
     if (event.kind() == EntityKind.NODE && without.contains(new NodeId(event.id()))) {

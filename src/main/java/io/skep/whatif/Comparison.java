@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the differences between two courses of the same time. */
+/** Compares two runs over the same period for a what-if report: a baseline and an alternative. */
 final class Comparison {
-  /** Differences that last for less are not reported. */
+  /** Shorter differences are not reported. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final Course was;
@@ -40,7 +40,7 @@ final class Comparison {
     this.names = names;
   }
 
-  /** Counts the tasks that were placed on the same node, slot by slot in order. */
+  /** Counts the placements that went to the same node in both runs, slot by slot, in order. */
   Fidelity fidelity() {
     long all = 0;
     long same = 0;
@@ -55,7 +55,7 @@ final class Comparison {
     return new Fidelity(all, same);
   }
 
-  /** Returns the slots that the scheduler has chosen a node for. */
+  /** Returns the slots whose node the scheduler chooses, which excludes global services. */
   private Set<Slot> slots() {
     Set<Slot> all = new HashSet<>(was.stays().all().keySet());
     all.addAll(would.stays().all().keySet());
@@ -92,7 +92,7 @@ final class Comparison {
     return durations.stream().reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** Returns the tasks on other nodes, by name. */
+  /** Returns the tasks that were on different nodes in the two runs, sorted by name. */
   List<Moved> moved() {
     List<Moved> moved = new ArrayList<>();
     slots().forEach(slot -> moved.addAll(moved(slot)));
@@ -130,7 +130,7 @@ final class Comparison {
     return until.isAfter(from) ? Duration.between(from, until) : Duration.ZERO;
   }
 
-  /** Returns the slots whose tasks wait for another time or still wait at the end, by name. */
+  /** Returns the slots whose wait for a node differs in length or never ends, sorted by name. */
   List<Waiting> waits() {
     Set<Slot> slots = new HashSet<>(was.waits().all().keySet());
     slots.addAll(would.waits().all().keySet());
@@ -152,7 +152,7 @@ final class Comparison {
     return waits;
   }
 
-  /** Returns the services that had too few tasks for another time, by name. */
+  /** Returns the services whose time with too few running tasks differs, sorted by name. */
   List<Report.Shortage> shortages() {
     Set<ServiceId> services = new HashSet<>(was.shortages().services());
     services.addAll(would.shortages().services());
@@ -173,7 +173,7 @@ final class Comparison {
     return all;
   }
 
-  /** Returns the loads of all nodes that there are at the end of either course, by name. */
+  /** Returns the peak reservations of the nodes that exist after either run, sorted by name. */
   List<Load> loads() {
     Map<NodeId, Versioned<Node>> nodes = new HashMap<>(was.last().nodes());
     nodes.putAll(would.last().nodes());

@@ -14,21 +14,24 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What happened from one moment to another, recorded or replayed, as far as reports need it. */
+/**
+ * Collects the statistics of one run over a period, recorded or replayed, for a what-if report:
+ * where tasks ran, how long they waited, when services were short of tasks, and peak reservations.
+ */
 final class Course implements TrialSwarm.Listener {
-  /** Collects facts from the changes of tasks. */
+  /** Collects one statistic from the changes of tasks. */
   interface TaskListener {
     /**
-     * Called for each task at the start, as if it was new, and then for each change.
+     * Called for each task at the start, as if it were new, and then for each change.
      *
      * @param view the view after the change
      * @param before null for a new task
-     * @param after null for a removed one
+     * @param after null for a removed task
      */
     void changed(
         SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now);
 
-    /** Ends what has not ended yet. */
+    /** Closes the intervals that are still open at the end of the run. */
     void end(Instant now);
   }
 
@@ -40,11 +43,7 @@ final class Course implements TrialSwarm.Listener {
   private final Names names;
   private SwarmView last;
 
-  /**
-   * Begins with the tasks of a view.
-   *
-   * @param names learns the names of all objects that take part
-   */
+  /** Starts with the tasks of a view. Records each service and node name in {@code names}. */
   Course(SwarmView view, Instant start, Names names) {
     this.names = names;
     this.last = view;
@@ -58,7 +57,7 @@ final class Course implements TrialSwarm.Listener {
     }
   }
 
-  /** A replay runs no commands of clients, so these would show as differences. */
+  /** One-off tasks are skipped: a replay does not run them, so they would show as differences. */
   private static boolean isOneOff(SwarmView view, TaskId id) {
     return view.task(id).filter(task -> OneOff.is(task.value().serviceId())).isPresent();
   }
@@ -87,7 +86,6 @@ final class Course implements TrialSwarm.Listener {
     listeners.forEach(each -> each.end(now));
   }
 
-  /** Returns the swarm at the end. */
   SwarmView last() {
     return last;
   }

@@ -16,19 +16,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that a replay takes from the record, because its causes are not in the log.
+ * A recorded event that a what-if replay takes as given, because it came from outside the swarm's
+ * own logic: from a user, a node or automation.
  *
- * @param automation what automation did with it; null for the events of users and nodes
+ * @param automation the kind of automatic update; null for the events of users and nodes
  */
 record Input(LoggedEvent event, Automatic.@Nullable Kind automation) {
-  /** The principals of updates that have no mark, as before format 3. */
+  /** Identifies automatic updates by their issuer, for logs before format 3, which have no mark. */
   private static final Map<Principal, Automatic.Kind> UNMARKED =
       Map.of(
           Principal.system("cron"), Automatic.Kind.RUN,
           Principal.system("autoscaler"), Automatic.Kind.SCALING,
           Principal.system("image-tracker"), Automatic.Kind.IMAGE);
 
-  /** Returns it for a recorded event; empty if the replay decides on such events itself. */
+  /** Returns the input for a recorded event; empty if the replay produces such events itself. */
   static Optional<Input> of(SwarmView before, LoggedEvent event) {
     if (event.recorded().event() instanceof ServiceUpdated updated) {
       return Optional.of(new Input(event, automation(before, event, updated)));
@@ -36,7 +37,7 @@ record Input(LoggedEvent event, Automatic.@Nullable Kind automation) {
     boolean outside =
         switch (event.kind()) {
           case SWARM, NODE, SECRET, CONFIG, NETWORK, MOVE, DATA -> true;
-          // The replay has tasks of its own, so where a volume was attached does not matter.
+          // Skip attachments, because the replay has its own tasks and attaches volumes for them.
           case VOLUME ->
               event.recorded().event() instanceof VolumeEvent.VolumeCreated
                   || event.recorded().event() instanceof VolumeEvent.VolumeProvisioned

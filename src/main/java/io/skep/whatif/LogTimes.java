@@ -10,23 +10,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives the recorded events times that have the order of the log. An event has the time of its
- * command, and commands overtake each other; but decisions were made on the log.
+ * Adjusts the times of recorded events so that they increase in log order, for a what-if replay. An
+ * event has the time of its command, and commands can overtake each other, but the managers made
+ * their decisions in log order.
  */
 final class LogTimes {
-  /** Leaves room for the turns of a scheduling round. */
+  /** The minimum gap between events; it fits a scheduling round's placements, 1 ns apart. */
   private static final Duration STEP = Duration.ofNanos(10_000);
 
   private final long first;
   private final List<Instant> times = new ArrayList<>();
 
-  /** Begins with the index and the time of the view at the start. */
+  /** Starts from the log index and the time at which the recorded period begins. */
   LogTimes(long first, Instant start) {
     this.first = first;
     times.add(start);
   }
 
-  /** Returns the next event, with a time after that of the one before it. */
+  /** Returns a copy of the next event whose time is after that of the previous event. */
   LoggedEvent next(LoggedEvent event) {
     Meta meta = event.recorded().meta();
     Instant earliest = times.getLast().plus(STEP);
@@ -40,7 +41,7 @@ final class LogTimes {
         new Recorded<>(new Meta(time, meta.principal(), meta.cause()), event.recorded().event()));
   }
 
-  /** Returns the moment at which a task had its turn: after the last event that the round saw. */
+  /** Returns the time of a placement: just after the last event that its scheduling round saw. */
   Instant of(SchedulingRound round) {
     return times
         .get(Math.clamp(round.seen() - first, 0, times.size() - 1))

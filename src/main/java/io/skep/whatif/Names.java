@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The names of services and nodes, also of those that have been removed since. */
+/** The names of services and nodes for a what-if report, including those removed since. */
 final class Names {
   private final Map<ServiceId, String> services = new HashMap<>();
   private final Map<NodeId, String> nodes = new HashMap<>();

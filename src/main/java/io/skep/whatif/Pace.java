@@ -5,7 +5,7 @@ import io.skep.model.limit.Limits;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Reports the progress of one part of the work, and ends it after too many events. */
+/** Reports the progress of one pass of a what-if analysis, and aborts it after too many events. */
 final class Pace {
   private final WhatIf.Progress progress;
   private final int part;
@@ -17,10 +17,10 @@ final class Pace {
   private long events;
 
   /**
-   * Creates it for one part.
+   * Creates the tracker for one pass.
    *
-   * @param part counted from 0
-   * @param times how many times as many events it may have as the recorded time
+   * @param part the number of the pass, from 0
+   * @param times the multiple of the configured event limit that this pass may use
    */
   Pace(WhatIf.Progress progress, int part, int parts, RecordedTime time, Limits limits, int times) {
     this.limits = limits;
@@ -32,14 +32,13 @@ final class Pace {
     this.most = times * limits.most(Limit.WHAT_IF_EVENTS);
   }
 
-  /** Counts an event. */
   void event(Instant now) {
     if (++events > most) {
       throw new TooManyEventsException(now, most);
     }
   }
 
-  /** Reports that the work has reached this time. */
+  /** Reports that the pass has reached this time in the recorded period. */
   void reached(Instant now) {
     long done = Math.clamp(Duration.between(start, now).toMillis() * 100 / millis, 0, 100);
     progress.reached((part * 100 + (int) done) / parts);

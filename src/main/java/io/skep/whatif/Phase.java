@@ -8,15 +8,14 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import org.jspecify.annotations.Nullable;
 
-/** What a node is doing for a task, until it reports the next state. */
+/** What a node is doing for a task between two status reports, as modelled in a what-if replay. */
 enum Phase {
-  /** It pulls the image and creates the container. */
+  /** The node pulls the image and creates the container. */
   PREPARING(TaskState.READY),
-  /** It starts the container. */
   STARTING(TaskState.RUNNING),
-  /** The container runs; it may end by itself. */
+  /** The container runs, and may exit on its own. */
   RUNNING(TaskState.RUNNING),
-  /** It stops the container, as the managers want. */
+  /** The node stops the container at the managers' request. */
   STOPPING(TaskState.SHUTDOWN);
 
   private final TaskState next;
@@ -30,7 +29,7 @@ enum Phase {
     return next;
   }
 
-  /** Returns the phase of a task; null if no report of its node is due. */
+  /** Returns the phase of a task; null if no report from its node is due. */
   static @Nullable Phase of(SwarmView view, @Nullable Task task) {
     if (task == null || task.state().isTerminal() || !reports(view, task.nodeId())) {
       return null;

@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Runs one planner in a replay, as the leader does: plans again when an event or the time calls for
- * it, and creates tasks before it stops others.
+ * Runs one planner in a what-if replay, as the leader does: plans again when an event or a deadline
+ * requires it, and creates tasks before it stops others.
  */
 final class Planning<K extends Comparable<K>> {
-  /** As for the leader: how long to wait after a plan that had no effect. */
+  /** The delay after a plan that had no effect; the same as on the leader. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Planner<K> planner;
@@ -32,11 +32,7 @@ final class Planning<K extends Comparable<K>> {
   private final Set<K> inFlight = new HashSet<>();
   private final Map<K, Instant> wakes = new HashMap<>();
 
-  /**
-   * Starts with everything that there may be something to plan for.
-   *
-   * @param wake is called when it is time to plan again
-   */
+  /** Starts with all keys due. {@code wake} is called when it is time to plan again. */
   Planning(
       Planner<K> planner, TrialSwarm swarm, Timeline time, ReplayedAgents agents, Runnable wake) {
     this.planner = planner;
@@ -51,7 +47,7 @@ final class Planning<K extends Comparable<K>> {
     due.addAll(planner.touched(before, after, event));
   }
 
-  /** Plans for all that is due, except where the last plan is still being carried out. */
+  /** Plans for all due keys, except those whose last plan is still being executed. */
   void run() {
     List<K> now = due.stream().filter(key -> !inFlight.contains(key)).toList();
     now.forEach(due::remove);
@@ -73,7 +69,7 @@ final class Planning<K extends Comparable<K>> {
     }
   }
 
-  /** Carries out commands, each when it is due, and then something else. */
+  /** Executes each command at its due time, and runs {@code then} after the last one. */
   private void carryOut(List<PlannedCommand> orders, Runnable then) {
     Instant last = time.instant();
     for (PlannedCommand order : orders) {

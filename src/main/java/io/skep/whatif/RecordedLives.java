@@ -27,8 +27,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the tasks of the recorded time fared. In a replay, the tasks of a slot fare like the recorded
- * ones of the same slot, in the same order.
+ * Records the lifecycle of each task in the recorded period: how long its phases took and how it
+ * ended. In a what-if replay, the tasks of a slot behave like that slot's recorded tasks, in order.
  */
 final class RecordedLives implements TrialSwarm.Listener {
   private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -45,7 +45,6 @@ final class RecordedLives implements TrialSwarm.Listener {
   private final LogTimes times;
   private @Nullable LoggedEvent event;
 
-  /** Starts to record with the tasks of this view. */
   RecordedLives(SwarmView view, Instant start, LogTimes times) {
     this.times = times;
     view.tasks().entrySet().stream()
@@ -99,7 +98,7 @@ final class RecordedLives implements TrialSwarm.Listener {
       return;
     }
     if (left.phase() == Phase.PREPARING && entered != null && entered.phase() == Phase.RUNNING) {
-      life(id).add(Phase.STARTING, new Span(now, now, true, null)); // both in one report
+      life(id).add(Phase.STARTING, new Span(now, now, true, null)); // One report skipped STARTING.
     }
     if (!over || left.phase() == Phase.STOPPING) {
       ServiceId service = services.get(id);
@@ -117,7 +116,7 @@ final class RecordedLives implements TrialSwarm.Listener {
     return status.state() != null && status.state().isTerminal();
   }
 
-  /** Returns the status that a node has reported; null if the event is another one. */
+  /** Returns the status in a node's report; null for any other event. */
   private static @Nullable TaskStatus reported(LoggedEvent event) {
     return event.recorded().event() instanceof TaskStatusChanged changed
             && event.recorded().meta().principal().kind().equals("node")
@@ -126,8 +125,8 @@ final class RecordedLives implements TrialSwarm.Listener {
   }
 
   /**
-   * Ends the recording. What is under way then is known only up to this moment. A task that runs is
-   * expected to end as the one before it in its slot, if it has not run for longer already.
+   * Ends the recording, which cuts off the phases in progress. A running task is expected to end
+   * like its predecessor in the slot, unless it has already run for longer.
    */
   void end(Instant end) {
     phases
@@ -159,7 +158,7 @@ final class RecordedLives implements TrialSwarm.Listener {
     allLengths.values().forEach(Collections::sort);
   }
 
-  /** Returns the life in the middle when sorted by how long the task ran until it ended itself. */
+  /** Returns the median by the time until the task exited on its own. */
   private static TaskLife median(List<TaskLife> lives) {
     return lives.stream()
         .sorted(Comparator.comparing(life -> life.ownEnd().map(Span::length).orElse(FOREVER)))
@@ -167,32 +166,29 @@ final class RecordedLives implements TrialSwarm.Listener {
         .get(lives.size() / 2);
   }
 
-  /** Returns the life of a task that existed at the start. */
+  /** Returns the lifecycle of a task that existed at the start. */
   TaskLife of(TaskId id) {
     return lives.getOrDefault(id, new TaskLife());
   }
 
-  /** Returns the task that was created in this slot, counted from 0. */
+  /** Returns the lifecycle of the slot's n-th created task, counted from 0. */
   Optional<TaskLife> created(Slot slot, int number) {
     List<TaskLife> all = created.getOrDefault(slot, List.of());
     return number < all.size() ? Optional.of(all.get(number)) : Optional.empty();
   }
 
-  /**
-   * Returns the life of a task for which none was recorded: that of the last one in its slot, or
-   * else a typical one of the service.
-   */
+  /** For a task that was not recorded: the slot's last lifecycle, or the service's median. */
   TaskLife expected(Slot slot) {
     TaskLife before = last.get(slot);
     return before == null ? typical.getOrDefault(slot.service(), new TaskLife()) : before;
   }
 
-  /** Returns how a typical task of the service ended by itself; empty if most did not. */
+  /** Returns how the service's median task exited on its own; empty if most tasks did not. */
   Optional<Span> typicalEnd(ServiceId service) {
     return Optional.ofNullable(typical.get(service)).flatMap(TaskLife::ownEnd);
   }
 
-  /** Returns how long this phase usually takes for the service, or else for all services. */
+  /** Returns the median duration of a phase for the service, or else for all services. */
   Duration usual(ServiceId service, Phase phase) {
     List<Duration> own = lengths.getOrDefault(service, Map.of()).getOrDefault(phase, List.of());
     List<Duration> all = own.isEmpty() ? allLengths.getOrDefault(phase, List.of()) : own;

@@ -6,10 +6,10 @@ import java.time.Instant;
 import java.util.Iterator;
 
 /**
- * A part of the log.
+ * The period of the event log that a what-if analysis replays.
  *
- * @param view the swarm at the start
- * @param events all events from the start to the end, in order; read once
+ * @param view the swarm state at the start
+ * @param events all events from the start to the end, in order; can be read only once
  */
 public record RecordedTime(
     SwarmView view, Instant start, Instant end, Iterator<LoggedEvent> events) {}

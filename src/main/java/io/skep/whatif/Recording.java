@@ -6,14 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The recorded time, taken apart: what came from outside, and what Skep made of it.
+ * A recorded period of the log, split into the input for a what-if replay and what came of it.
  *
- * @param outside what users and automation did, and the state of nodes
- * @param lives how the tasks fared
- * @param course what happened
+ * @param outside the actions of users and automation, and the state changes of nodes
+ * @param lives how long each task's phases took, and how it ended
+ * @param course the statistics of what actually happened
  */
 record Recording(List<Input> outside, RecordedLives lives, Course course) {
-  /** Reads the events. */
   static Recording of(RecordedTime time, Names names, Pace pace) {
     List<Input> outside = new ArrayList<>();
     LogTimes times = new LogTimes(time.view().index(), time.start());

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Lives through the recorded time again. What came from outside is taken from the record; planners,
- * scheduler and deciders, the managers' own, decide all else anew. One thread, one virtual clock;
- * the same input always has the same result.
+ * Simulates a recorded period again for a what-if analysis. External events (from users, nodes and
+ * automation) come from the recording; the managers' real planners and scheduler decide everything
+ * else anew. It runs on one thread with a virtual clock, so it is deterministic.
  */
 final class Replay {
   /** How long the managers take to react to an event. */
@@ -79,11 +79,11 @@ final class Replay {
   }
 
   /**
-   * Replays a time.
+   * Replays a period and returns its statistics.
    *
-   * @param outside what came from outside, in order
-   * @param changed the services that have another spec than in the record
-   * @param names learns the names of all objects that take part
+   * @param outside the external events, in order
+   * @param changed the services whose spec differs from the recording
+   * @param names receives the names of all services and nodes that appear
    */
   static Course run(
       RecordedTime recorded,
@@ -109,8 +109,8 @@ final class Replay {
   }
 
   /**
-   * Schedules events from outside. They keep their order even where their times do not, as these
-   * are by the clocks of several managers.
+   * Schedules the external events. They keep their log order even where their times disagree with
+   * it, because the times come from the clocks of several managers.
    */
   private void schedule(List<Input> outside, Instant end) {
     Instant last = time.instant();
@@ -152,7 +152,6 @@ final class Replay {
     wake();
   }
 
-  /** Shows a new task to the scheduler. */
   private void show(TaskId id) {
     unseen.remove(id);
     scheduler.refresh(swarm.view(), id);
@@ -177,7 +176,7 @@ final class Replay {
     volumes.catchUp(time.instant());
   }
 
-  /** Starts a scheduling round after all else that happens at this time. */
+  /** Starts a scheduling round after everything else that happens at the current time. */
   private void scheduleSoon() {
     if (!scheduling && scheduler.hasWork()) {
       scheduling = true;

@@ -30,17 +30,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a replay. They report that tasks start and end as in the recorded time. */
+/**
+ * Simulates the nodes in a what-if replay. Each replayed task imitates a recorded task of its slot:
+ * its node reports the same phases (preparing, starting, running, stopping) and the same end.
+ */
 final class ReplayedAgents {
   /**
-   * A task that enters a phase at most this much earlier or later than the recorded one also leaves
-   * it at the recorded time. Without this, small differences would add up.
+   * A task that enters a phase within this time of the recorded task also leaves it at the recorded
+   * time, so that small differences do not add up.
    */
   private static final Duration IN_STEP = Duration.ofSeconds(2);
 
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
-  /** A task of the replay, with the recorded one that it follows. */
+  /** A replayed task, with the lifecycle of the recorded task that it imitates. */
   private static final class Follower {
     final TaskLife life;
     final Map<Phase, Integer> times = new EnumMap<>(Phase.class);
@@ -78,8 +81,8 @@ final class ReplayedAgents {
   }
 
   /**
-   * Returns when the managers carry out a command: at the recorded time if that is soon, so that
-   * things happen in the recorded order; else now.
+   * Returns when to execute a command: at its recorded time if that is soon, so that the recorded
+   * order is kept, and otherwise immediately.
    */
   Instant due(PlannedCommand command) {
     return command instanceof PlannedCommand.ToTask to
@@ -109,8 +112,8 @@ final class ReplayedAgents {
   }
 
   /**
-   * Returns which recorded task of its slot a new one follows: the next, unless the record has made
-   * tasks of older revisions just before its own.
+   * Returns the position, among its slot's recorded tasks, of the one that a new task imitates: the
+   * next one, or a later one of the same revision that was created at about the same time.
    */
   private int number(TaskCreated task) {
     Slot slot = Slot.of(task);
@@ -158,8 +161,8 @@ final class ReplayedAgents {
   }
 
   /**
-   * A job ends even if the recorded task was stopped first: like a typical one that was not, but
-   * later than that stop. It would hold up its schedule for ever otherwise.
+   * Makes a job's task end even if the recorded task was stopped first, because it would otherwise
+   * block its schedule forever. It ends like the job's median task, but later than that stop.
    */
   private @Nullable Span withEnd(TaskId id, Entered entered, @Nullable Span recorded) {
     if (recorded != null && recorded.whole()) {
@@ -189,7 +192,7 @@ final class ReplayedAgents {
         .orElse(recorded);
   }
 
-  /** Returns when the phase ends; empty if the task runs on. */
+  /** Returns when the phase ends; empty if the task keeps running. */
   private Optional<Instant> due(TaskId id, Entered entered, @Nullable Span span) {
     boolean inStep = span != null && isInStep(span.from(), entered.at());
     if (span != null && span.whole()) {

@@ -28,16 +28,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats what automation did, since past loads and digests cannot be observed again. A recorded
- * update has the whole spec and a revision of its time, but the service may have others in the
- * replay. So only its change is taken, and only if the service still asks for such changes.
+ * Repeats the recorded automatic updates (scheduled runs, scaling, image tracking, rebalancing) in
+ * a what-if replay, because past loads and digests cannot be observed again. A recorded update has
+ * a full spec, but the service's spec may differ in the replay. So only the update's own change is
+ * applied, and only if the service's labels still request that kind of automation.
  */
 final class ReplayedAutomation {
   private final TrialSwarm swarm;
   private final Timeline time;
   private final Limits limits;
 
-  /** Runs that were due while the run before them was still under way. */
+  /** Job runs that became due while the previous run was still in progress. */
   private final Map<ServiceId, LateRun> late = new TreeMap<>();
 
   private record LateRun(LoggedEvent event, long revision) {}
@@ -48,7 +49,7 @@ final class ReplayedAutomation {
     this.limits = limits;
   }
 
-  /** Repeats a recorded update, whose time has come. */
+  /** Repeats a recorded update that is due. */
   void repeat(LoggedEvent event, Automatic.Kind kind) {
     ServiceId id = new ServiceId(event.id());
     Service service = swarm.view().service(id).map(Versioned::value).orElse(null);
@@ -67,7 +68,7 @@ final class ReplayedAutomation {
         .forEach(updated -> swarm.append(event.persistenceId(), updated, meta));
   }
 
-  /** Starts the late runs that need not wait any more. Any other revision has been their run. */
+  /** Starts the late runs that can start. Drops one if a new revision has already rerun the job. */
   void catchUp() {
     for (ServiceId id : List.copyOf(late.keySet())) {
       LateRun run = isRunning(id) ? null : late.remove(id);
@@ -107,7 +108,7 @@ final class ReplayedAutomation {
     };
   }
 
-  /** Returns a spec with the replicas of a recorded one, if the autoscaler sets those of both. */
+  /** Returns the spec with the recorded spec's replica count, if both are autoscaled. */
   static ServiceSpec scaledLike(ServiceSpec spec, ServiceSpec recorded) {
     boolean follows =
         Autoscaling.isAsked(spec)
@@ -117,7 +118,7 @@ final class ReplayedAutomation {
     return AutomatedSpecs.bounded(follows ? spec.withMode(recorded.mode()) : spec);
   }
 
-  /** An update without a mark stays one, as it also replaced the previous spec. */
+  /** An update recorded without an automatic mark stays plain: it replaced the previous spec. */
   private List<ServiceEvent> events(
       ServiceId id, Service service, ServiceSpec spec, @Nullable Automatic mark) {
     if (mark == null) {

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps the cluster volumes of a replay on the nodes of their tasks, without any driver. The
- * scheduler needs that, as a task prefers the node and the volume that its slot has had.
+ * Attaches cluster volumes to their tasks' nodes in a what-if replay, without calling drivers. The
+ * scheduler needs this, because a task prefers the node and the volume that its slot last had.
  */
 final class ReplayedVolumes {
   private final TrialSwarm swarm;

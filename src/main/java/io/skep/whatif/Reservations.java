@@ -12,16 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the most CPU and memory that was reserved on each node at a time. */
+/** Collects the peak CPU and memory reservations of each node for a what-if report. */
 final class Reservations implements Course.TaskListener {
-  /**
-   * Reserved resources.
-   *
-   * @param nanoCpus CPUs in 1e-9
-   * @param memory bytes
-   */
   record Reserved(long nanoCpus, long memory) {
-    /** Nothing. */
     static final Reserved NONE = new Reserved(0, 0);
 
     private Reserved plus(Reserved other) {
@@ -52,7 +45,7 @@ final class Reservations implements Course.TaskListener {
     }
   }
 
-  /** Returns the node whose resources the task occupies now. */
+  /** Returns the node whose resources the task occupies; null if there is none. */
   private static @Nullable NodeId node(@Nullable Task task) {
     return task != null
             && task.state().compareTo(TaskState.ASSIGNED) >= 0

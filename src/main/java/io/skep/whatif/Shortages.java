@@ -17,17 +17,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects for how long services had fewer running tasks than wanted: than their replicas, or for a
- * global service, than the nodes that it should run on. Jobs have no such number.
+ * Collects, for a what-if report, how long each service had fewer running tasks than desired: its
+ * replica count or, for a global service, the number of nodes it should run on. Ignores jobs.
  */
 final class Shortages implements Course.TaskListener {
-  /**
-   * The time below the wanted number.
-   *
-   * @param most how many tasks were missing at worst
-   */
+  /** The total time below the desired count, and the most tasks that were missing at once. */
   record Shortage(Duration length, long most) {
-    /** No shortage at all. */
     static final Shortage NONE = new Shortage(Duration.ZERO, 0);
   }
 
@@ -57,7 +52,7 @@ final class Shortages implements Course.TaskListener {
     return counts.computeIfAbsent(service, first -> new Count());
   }
 
-  /** Whether it is a wanted task of a service. Jobs have no shortages. */
+  /** Whether the task should be running and is not a job's task. */
   private static boolean isReplica(@Nullable Task task) {
     return task != null && !task.desired().isAfter(TaskState.RUNNING);
   }
@@ -66,7 +61,7 @@ final class Shortages implements Course.TaskListener {
     return task != null && isReplica(task) && task.isRunning();
   }
 
-  /** Compares the counts of a service with its present spec. */
+  /** Compares a service's running tasks with its current spec. */
   void update(SwarmView view, ServiceId service, Instant now) {
     Count count = count(service);
     long missing = wanted(view.services().get(service), count) - count.running;

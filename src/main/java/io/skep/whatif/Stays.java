@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects on which node the newest task of each slot was, and when. */
+/** Collects, for a what-if report, on which node the newest task of each slot was, and when. */
 final class Stays implements Course.TaskListener {
   /**
    * A task's time on a node, until it ends or is told to stop.
    *
-   * @param placed whether it was placed in the observed time, rather than before
+   * @param placed whether the task was placed during the observed period, not before it
    */
   record Stay(NodeId node, Instant from, Instant until, boolean placed) {}
 
@@ -28,11 +28,6 @@ final class Stays implements Course.TaskListener {
   private final Map<Slot, Open> open = new HashMap<>();
   private final long start;
 
-  /**
-   * Creates a collection.
-   *
-   * @param start the index of the view at the start
-   */
   Stays(long start) {
     this.start = start;
   }
@@ -55,7 +50,7 @@ final class Stays implements Course.TaskListener {
     }
   }
 
-  /** Returns the node of a task that should be there; else null. */
+  /** Returns the task's node if the task is assigned and should run; otherwise null. */
   private static @Nullable NodeId node(@Nullable Task task) {
     return task != null && task.isRunnable() && task.state().compareTo(TaskState.ASSIGNED) >= 0
         ? task.nodeId()
@@ -80,7 +75,6 @@ final class Stays implements Course.TaskListener {
     return stays.getOrDefault(slot, List.of());
   }
 
-  /** Returns the stays of each slot, in order. */
   Map<Slot, List<Stay>> all() {
     return stays;
   }

@@ -13,17 +13,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a recorded task fared: how long each phase took, how it ended, and when the managers decided
- * on it. A task is in a phase several times if its node was away in between. Mutable while it is
- * recorded.
+ * The lifecycle of a recorded task, which a what-if replay imitates: how long each phase took, how
+ * the task ended, and when the managers made their decisions on it. A phase occurs several times if
+ * the node was disconnected in between. Mutable during the recording.
  */
 final class TaskLife {
   /**
-   * One phase.
+   * One occurrence of a phase.
    *
-   * @param whole whether the node ended it with a report, rather than a decision of the managers,
+   * @param whole whether a report from the node ended it, rather than a decision of the managers,
    *     the loss of the node, or the end of the recording
-   * @param end the report, if the task had ended; else null
+   * @param end the node's report if the task ended with this phase; otherwise null
    */
   record Span(Instant from, Instant until, boolean whole, @Nullable TaskStatus end) {
     Duration length() {
@@ -42,7 +42,7 @@ final class TaskLife {
   private @Nullable Instant scheduled;
   private long revision;
 
-  /** Records when the managers decided something about the task. */
+  /** Records the time of the managers' decision on the task. */
   void decided(TaskEvent event, Instant now) {
     switch (event) {
       case TaskEvent.TaskCreated first -> {
@@ -60,25 +60,22 @@ final class TaskLife {
     }
   }
 
-  /** Returns the revision of its service; 0 if it was created before the start. */
+  /** Returns the task's service revision; 0 if it was created before the recording. */
   long revision() {
     return revision;
   }
 
-  /** Returns when the task was created; null if that was before the start. */
+  /** Null if the task was created before the recording. */
   @Nullable Instant created() {
     return created;
   }
 
-  /**
-   * Returns when the scheduler first chose a node for the task or found none; null if never, or
-   * before the start.
-   */
+  /** Returns when the scheduler first tried to place the task; null if not during the recording. */
   @Nullable Instant scheduled() {
     return scheduled;
   }
 
-  /** Returns when this became the desired state; null if never, or before the start. */
+  /** Returns when the state became the desired state; null if not during the recording. */
   @Nullable Instant desired(TaskState state) {
     return desired.get(state);
   }
@@ -87,13 +84,13 @@ final class TaskLife {
     spans.computeIfAbsent(phase, first -> new ArrayList<>()).add(span);
   }
 
-  /** Returns what happened when the task was in this phase, counted from 0. */
+  /** Returns the given occurrence of a phase, counted from 0. */
   Optional<Span> span(Phase phase, int time) {
     List<Span> all = spans.getOrDefault(phase, List.of());
     return time < all.size() ? Optional.of(all.get(time)) : Optional.empty();
   }
 
-  /** Returns the time that the task ran until it ended by itself; empty if it did not. */
+  /** Returns the running phase in which the task exited on its own; empty if it did not. */
   Optional<Span> ownEnd() {
     return spans.getOrDefault(Phase.RUNNING, List.of()).stream()
         .filter(span -> span.end() != null)

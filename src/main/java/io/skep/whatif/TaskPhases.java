@@ -13,12 +13,11 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when tasks enter and leave their phases. */
+/** Follows events and notifies a listener when a task enters or leaves a {@link Phase}. */
 final class TaskPhases {
-  /** A phase of a task, and when it began. */
+  /** A task's phase, and when the task entered it. */
   record Entered(Phase phase, Instant at) {}
 
-  /** Is told of each change. */
   interface Listener {
     /** Called when a task leaves a phase, enters one, or both. */
     void changed(TaskId id, @Nullable Entered left, @Nullable Entered entered);
@@ -31,7 +30,7 @@ final class TaskPhases {
     this.listener = listener;
   }
 
-  /** Starts with the tasks of a view, as if they had entered their phases now. */
+  /** Starts with the tasks of a view, as if they had just entered their phases. */
   void begin(SwarmView view, Instant now) {
     new TreeSet<>(view.tasks().keySet()).forEach(id -> update(view, id, now));
   }
@@ -61,7 +60,6 @@ final class TaskPhases {
     listener.changed(id, before, after);
   }
 
-  /** Returns the phases that tasks are in. */
   Map<TaskId, Entered> present() {
     return present;
   }

@@ -6,9 +6,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/**
- * A virtual clock with scheduled actions, which run in order; time advances from one to the next.
- */
+/** A virtual clock that runs scheduled actions in order, jumping from one action to the next. */
 public final class Timeline implements InstantSource {
   private record Due(Instant time, long number, Runnable action) {}
 
@@ -18,7 +16,6 @@ public final class Timeline implements InstantSource {
   private Instant now;
   private long number;
 
-  /** Creates a clock that shows this time. */
   public Timeline(Instant start) {
     this.start = start;
     this.now = start;
@@ -29,28 +26,26 @@ public final class Timeline implements InstantSource {
     return now;
   }
 
-  /** Returns the time since the start. */
   public Duration elapsed() {
     return Duration.between(start, now);
   }
 
-  /** Schedules an action after a delay. */
   public void after(Duration wait, Runnable action) {
     at(now.plus(wait), action);
   }
 
-  /** Schedules an action at a time; if that is over, the action runs next. */
+  /** Schedules an action at a time, or at the current time if that has passed. */
   public void at(Instant time, Runnable action) {
     due.add(new Due(time.isBefore(now) ? now : time, number++, action));
   }
 
-  /** Runs all actions until this time. */
+  /** Runs all actions that are due by the given time, and advances the clock to it. */
   public void runUntil(Instant end) {
     while (runNext(end)) {}
     now = end.isAfter(now) ? end : now;
   }
 
-  /** Runs the next action, if there is one until this time; else returns false. */
+  /** Runs the next action that is due by the given time; returns false if there is none. */
   boolean runNext(Instant end) {
     Due next = due.peek();
     if (next == null || next.time().isAfter(end)) {

@@ -4,7 +4,7 @@ import io.skep.model.limit.Limit;
 import java.io.Serial;
 import java.time.Instant;
 
-/** The recorded time or a replay has more events than fit into memory. */
+/** A what-if analysis or its recorded period has more events than may be held in memory. */
 public final class TooManyEventsException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 

@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects how long the tasks of each slot waited for a node, and why. */
+/** Collects, for a what-if report, how long the tasks of each slot waited for a node, and why. */
 final class Waits implements Course.TaskListener {
   /**
-   * The time that the tasks of a slot waited.
+   * The total time that the tasks of a slot waited.
    *
-   * @param reason the scheduler's words; the last ones if they changed
-   * @param open whether a task still waited at the end
+   * @param reason the scheduler's latest message
+   * @param open whether a task was still waiting at the end
    */
   record Wait(Duration length, String reason, boolean open) {
-    /** No wait at all. */
     static final Wait NONE = new Wait(Duration.ZERO, "", false);
   }
 
@@ -61,7 +60,6 @@ final class Waits implements Course.TaskListener {
     return waits.getOrDefault(slot, Wait.NONE);
   }
 
-  /** Returns the waits of all slots that had any. */
   Map<Slot, Wait> all() {
     return waits;
   }

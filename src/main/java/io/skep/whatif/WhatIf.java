@@ -9,32 +9,27 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Answers what would have been different with another fleet or other specs. It replays the recorded
- * time twice, without and with the changes, and compares the two, so that only the changes show.
- * Without changes it compares a replay with the record.
+ * Computes what would have been different with other nodes or other specs. Replays a recorded
+ * period twice, without and with the changes, and compares the two replays, so that only the
+ * effects of the changes show. Without changes, it compares one replay with the recorded history.
  */
 public final class WhatIf {
 
-  /** The most differences of each kind in a report. */
+  /** The maximum number of differences of each kind in a report. */
   private static final int MOST_ROWS = 1_000;
 
   private WhatIf() {}
 
-  /** Is told how far the work is. */
   public interface Progress {
-    /**
-     * Called often. May throw an exception to end the work.
-     *
-     * @param percent of the work that is done
-     */
+    /** Called often with the percentage done. May throw to abort the analysis. */
     void reached(int percent);
   }
 
   /**
-   * Answers a question. This takes a while.
+   * Runs the analysis, which can be slow.
    *
-   * @throws TooManyEventsException if there are more than {@link Limit#WHAT_IF_EVENTS}, or twice as
-   *     many in a replay
+   * @throws TooManyEventsException if the period has more events than {@link Limit#WHAT_IF_EVENTS},
+   *     or a replay twice as many
    */
   public static Report answer(
       RecordedTime time, Changes changes, Limits limits, Progress progress) {

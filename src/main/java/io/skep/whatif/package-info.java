@@ -1,4 +1,4 @@
-/** Replays recorded time against another fleet or other specs; pure. */
+/** What-if analysis: replays recorded history against other nodes or specs, without I/O. */
 @NullMarked
 package io.skep.whatif;
 

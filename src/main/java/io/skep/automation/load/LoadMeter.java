@@ -12,15 +12,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Measures the tasks of a sample, all at once, and asks Prometheus. */
+/** Measures a service's load from a sample of its tasks, in parallel, and from Prometheus. */
 public final class LoadMeter implements LoadSource {
-  /** The engines of the swarm. */
+  /** Access to the Docker Engines of the swarm's nodes. */
   @FunctionalInterface
   public interface Engines {
     /**
-     * Returns the engine's JSON with the statistics of a task's container over a second. Blocks.
+     * Returns the engine's JSON statistics for a task's container, sampled over a second. Blocks.
      *
-     * @throws IOException with the same words for all tasks of a node
+     * @throws IOException with the same message for all tasks of a node
      */
     byte[] statistics(TaskId task) throws IOException;
   }
@@ -28,11 +28,7 @@ public final class LoadMeter implements LoadSource {
   private final Engines engines;
   private final Prometheus prometheus;
 
-  /**
-   * Creates it.
-   *
-   * @param prometheus its URL; empty if there is none
-   */
+  /** {@code prometheus} is the server's URL; empty if none is configured. */
   public LoadMeter(Engines engines, String prometheus) {
     this.engines = engines;
     this.prometheus = new Prometheus(prometheus);

@@ -13,11 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/**
- * Evaluates queries.
- *
- * @param url that of the server; empty if there is none
- */
+/** Evaluates PromQL queries on the server at the URL, which is empty if none is configured. */
 record Prometheus(String url) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -9,15 +9,15 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 
 /**
- * What one container uses, as {@code docker stats} shows it.
+ * The resource usage of one container, as {@code docker stats} shows it.
  *
  * @param cpu in percent of a core
- * @param memory in MiB, without inactive files
+ * @param memory in MiB, without the inactive page cache
  */
 record TaskUsage(double cpu, double memory) {
   private static final String USED = "/cpu_usage/total_usage";
 
-  /** Reads an engine's statistics; those of a container that has stopped are empty. */
+  /** Parses Docker's statistics. Throws for a stopped container, whose statistics are empty. */
   static TaskUsage of(byte[] statistics) throws IOException {
     try {
       JsonNode stats = PlainJson.MAPPER.readTree(statistics);
@@ -34,7 +34,7 @@ record TaskUsage(double cpu, double memory) {
         throw new IOException("the clock of its node was set back");
       }
       JsonNode details = stats.at("/memory_stats/stats");
-      // The first name is that of cgroup v1.
+      // cgroup v1 has total_inactive_file; v2 has inactive_file.
       double inactive =
           details.path("total_inactive_file").asDouble(details.path("inactive_file").asDouble());
       double bytes = Math.max(0, stats.at("/memory_stats/usage").asDouble() - inactive);

@@ -1,4 +1,4 @@
-/** Measures the load of services, with the statistics of engines and with Prometheus. */
+/** Measures the load of services, from Docker's container statistics and from Prometheus. */
 @NullMarked
 package io.skep.automation.load;
 

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One way to authenticate that a header {@code WWW-Authenticate} offers.
+ * An authentication challenge from a {@code WWW-Authenticate} header.
  *
  * @param scheme in lower case, like the names of the parameters
  */
@@ -39,7 +39,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
     return challenges;
   }
 
-  /** Returns a parameter; empty if it is missing. */
+  /** Returns a parameter's value; empty if it is missing. */
   String parameter(String name) {
     return parameters.getOrDefault(name, "");
   }

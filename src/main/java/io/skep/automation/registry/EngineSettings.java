@@ -14,20 +14,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How an engine reaches registries.
+ * A Docker Engine's settings for reaching registries.
  *
- * @param mirrors those of Docker Hub
- * @param secure whether a registry that the settings name, as host and port, is a secure one
+ * @param mirrors the mirrors of Docker Hub
+ * @param secure for each configured registry (host and port), whether it requires verified TLS
  * @param insecureRanges the subnets in which all other registries are insecure
  */
 record EngineSettings(
     List<URI> mirrors, Map<String, Boolean> secure, List<String> insecureRanges, Proxies proxies) {
-  /** Those of an engine without a configuration. */
   static final EngineSettings DEFAULT =
       new EngineSettings(
           List.of(), Map.of(), List.of("127.0.0.0/8", "::1/128"), new Proxies("", "", ""));
 
-  /** Reads the answer to {@code /info}. */
+  /** Parses the response of the engine's {@code /info}. */
   static EngineSettings of(byte[] json) throws IOException {
     JsonNode info = PlainJson.MAPPER.readTree(json);
     JsonNode config = info.path("RegistryConfig");
@@ -64,8 +63,8 @@ record EngineSettings(
   }
 
   /**
-   * Returns the URLs at which a registry may be, in the order in which to try them. Plain HTTP is
-   * first on this host, where it is the rule and nobody can listen in.
+   * Returns a registry's possible URLs, in the order in which to try them. Plain HTTP comes first
+   * on loopback, where it is common and nobody can eavesdrop.
    */
   List<URI> addresses(String registry) {
     URI secured = url("https://" + registry).orElse(null);
@@ -76,7 +75,7 @@ record EngineSettings(
     return Hosts.isLoopback(plain.getHost()) ? List.of(plain, secured) : List.of(secured, plain);
   }
 
-  /** Whether the registry may use plain HTTP or any certificate. May ask DNS. */
+  /** Whether the registry may use plain HTTP or any certificate. May query DNS. */
   boolean isInsecure(URI registry) {
     Boolean named = secure.get(registry.getRawAuthority());
     if (named != null) {

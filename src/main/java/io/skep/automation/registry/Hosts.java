@@ -4,7 +4,7 @@ import io.skep.model.input.AddressText;
 import java.math.BigInteger;
 import java.net.InetAddress;
 
-/** Compares hosts with addresses and subnets of both families, without asking DNS. */
+/** Matches hosts against IPv4 and IPv6 addresses and subnets, without DNS lookups. */
 final class Hosts {
   private Hosts() {}
 
@@ -13,7 +13,7 @@ final class Hosts {
         || AddressText.parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /** Whether the text is this address, or a subnet that has it. */
+  /** Whether {@code range} is this address, or a subnet in CIDR notation that contains it. */
   static boolean isIn(InetAddress address, String range) {
     String[] parts = range.split("/", 2);
     byte[] own = address.getAddress();

@@ -2,13 +2,9 @@ package io.skep.automation.registry;
 
 import io.skep.model.spec.container.ImageName;
 
-/**
- * An image as its registry names it.
- *
- * @param registry host and port; empty for Docker Hub
- */
+/** An image name as the registry API needs it. {@code registry} is empty for Docker Hub. */
 record ImageTag(String registry, String repository, String tag) {
-  /** Splits a valid name without a digest. */
+  /** Splits a valid name that has a tag and no digest. */
   static ImageTag of(String image) {
     String name = ImageName.familiar(image);
     String registry = ImageName.registry(name);

@@ -21,13 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * One HEAD request for a manifest, with the authentication that the registry asks for.
- *
- * @param base the registry's URL
- */
+/** A HEAD request for an image's manifest at the registry {@code base}, with authentication. */
 record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials) {
-  /** With fewer types than the engine accepts, a registry would pick another manifest. */
+  /** All types that Docker accepts; with fewer, a registry could pick another manifest. */
   private static final String ACCEPT =
       String.join(
           ", ",
@@ -44,7 +40,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     return DIGEST.matcher(text).matches();
   }
 
-  /** Blocks; throws {@link IOException} if there is no answer that says anything about the tag. */
+  /** Blocks. Throws {@link IOException} if no response says anything about the tag. */
   DigestAnswer ask() throws IOException, InterruptedException {
     try {
       URI manifest = URI.create(base + "/v2/" + image.repository() + "/manifests/" + image.tag());
@@ -53,7 +49,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
           ? authenticated(responses.getLast())
           : answer(responses);
     } catch (IllegalArgumentException e) {
-      // Its message may quote a token.
+      // Omit the cause, because its message may quote a token.
       throw new IOException("it names an address or a token that cannot be used");
     }
   }
@@ -132,7 +128,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
       }
       return token;
     } catch (JacksonException e) {
-      // Its message quotes the body.
+      // Omit the cause, because its message quotes the body.
       throw new IOException("its token service answers without JSON");
     }
   }
@@ -182,7 +178,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     throw new IOException(who + " answers with status " + status);
   }
 
-  /** Reads seconds or a date, which is compared with the registry's own clock if possible. */
+  /** Parses seconds or a date; a date is compared with the registry's own clock if possible. */
   private static Duration retryAfter(HttpHeaders headers) {
     String text = headers.firstValue("Retry-After").orElse("").strip();
     if (text.matches("\\d{1,12}")) {

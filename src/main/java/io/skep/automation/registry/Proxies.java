@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Chooses a proxy as the engine does, by the rules of Go for {@code NO_PROXY}. */
+/** Chooses an HTTP proxy as Docker Engine does, by Go's rules for {@code NO_PROXY}. */
 final class Proxies extends ProxySelector {
   private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.+]):(\\d{1,5})");
 
@@ -21,7 +21,7 @@ final class Proxies extends ProxySelector {
   private final String https;
   private final List<String> exceptions;
 
-  /** Takes the three variables; those that are not set are empty. */
+  /** Takes HTTP_PROXY, HTTPS_PROXY and NO_PROXY; an unset variable is empty. */
   Proxies(String http, String https, String noProxy) {
     this.http = http;
     this.https = https;
@@ -32,7 +32,7 @@ final class Proxies extends ProxySelector {
             .toList();
   }
 
-  /** Throws {@link IllegalArgumentException} rather than go around a proxy that it cannot use. */
+  /** Throws {@link IllegalArgumentException} instead of bypassing an unusable proxy. */
   @Override
   public List<Proxy> select(URI target) {
     String setting = "https".equalsIgnoreCase(target.getScheme()) ? https : http;
@@ -64,7 +64,7 @@ final class Proxies extends ProxySelector {
                 () -> host.equals(name) || host.endsWith(name.startsWith(".") ? name : "." + name));
   }
 
-  /** There is no other proxy to try. */
+  /** Does nothing, because there is no other proxy to try. */
   @Override
   public void connectFailed(URI target, SocketAddress proxy, IOException failure) {}
 }

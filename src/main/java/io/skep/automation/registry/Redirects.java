@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sends requests and follows their redirects. Secrets go only to the origin that they are meant
- * for, and never in plain text unless the registry is an insecure one.
+ * Sends requests to a registry and follows redirects. Credentials go only to their intended origin,
+ * and never over plain HTTP unless the registry is configured as insecure.
  */
 record Redirects(HttpClient http, boolean insecure) {
   private static final Set<Integer> STATUSES = Set.of(301, 302, 303, 307, 308);
   private static final int MOST = 5;
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /** Returns all responses; the last one is no redirect. */
+  /** Returns all responses in order; the last one is not a redirect. */
   List<HttpResponse<byte[]>> send(HttpRequest.Builder builder)
       throws IOException, InterruptedException {
     HttpRequest request = builder.header("User-Agent", "skep").build();
@@ -59,7 +59,7 @@ record Redirects(HttpClient http, boolean insecure) {
         && port(one) == port(other);
   }
 
-  /** Returns the port, also where it is the scheme's default. */
+  /** Returns the URI's port, or the scheme's default port. */
   static int port(URI uri) {
     int usual = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
     return uri.getPort() < 0 ? usual : uri.getPort();

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds digests with HEAD requests, which no registry counts as pulls. It takes the way that the
- * engine would take: through its mirrors and proxies, and with its certificates.
+ * Looks up the digests of image tags with HEAD requests, which no registry counts as pulls.
+ * Connects as Docker Engine would: through its mirrors and proxies, and with its certificates.
  */
 public final class Registries implements DigestSource {
   private static final Logger LOG = LoggerFactory.getLogger(Registries.class);
   private static final URI DOCKER_HUB = URI.create("https://registry-1.docker.io");
   private static final Path CERTIFICATES = Path.of("/etc/docker/certs.d");
 
-  /** An engine starts several processes for {@code /info}. */
+  /** The engine's settings are cached, because it starts several processes for {@code /info}. */
   private static final Duration SETTINGS_LAST = Duration.ofMinutes(1);
 
   private final RegistryEngine engine;
@@ -37,7 +37,6 @@ public final class Registries implements DigestSource {
   private EngineSettings settings = EngineSettings.DEFAULT;
   private long settingsEnd = System.nanoTime();
 
-  /** Uses the settings of this engine, and the certificates in its usual directory. */
   public Registries(RegistryEngine engine, NodeLogins logins) {
     this(engine, logins, CERTIFICATES, DOCKER_HUB);
   }
@@ -72,7 +71,7 @@ public final class Registries implements DigestSource {
       return atFirstThatWorks(known, image, credentials);
     }
     for (URI mirror : known.mirrors()) {
-      // The credentials are for Docker Hub alone.
+      // Send no credentials to a mirror, because they are for Docker Hub only.
       if (head(known, mirror, image, Login.NONE) instanceof DigestAnswer.Found found) {
         return found;
       }
@@ -80,7 +79,7 @@ public final class Registries implements DigestSource {
     return head(known, hub, image, credentials);
   }
 
-  /** An insecure registry may speak either protocol. */
+  /** Tries each of the registry's URLs, because an insecure one may use HTTP or HTTPS. */
   private DigestAnswer atFirstThatWorks(EngineSettings known, ImageTag image, Login credentials)
       throws InterruptedException {
     StringJoiner reasons =
@@ -129,7 +128,7 @@ public final class Registries implements DigestSource {
     }
   }
 
-  /** Returns the last known ones while the engine does not answer. */
+  /** Returns the engine's settings; the last known ones while the engine does not respond. */
   private EngineSettings settings() throws InterruptedException {
     reading.lockInterruptibly();
     try {

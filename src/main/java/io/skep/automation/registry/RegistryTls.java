@@ -25,14 +25,14 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts whom the engine trusts, and shows its client certificates. The files are read for each
- * request, as the engine does.
+ * Builds TLS contexts with the CAs and client certificates that Docker Engine uses for a registry.
+ * Like the engine, it reads the files for each request.
  *
- * @param directory has a directory for each registry, with authorities in {@code *.crt}, and client
+ * @param directory has a subdirectory per registry, with CAs in {@code *.crt}, and client
  *     certificates in {@code NAME.cert} and {@code NAME.key}
  */
 record RegistryTls(Path directory) {
-  /** Returns the context for a registry; an insecure one may show any certificate. */
+  /** Returns the context for a registry; for an insecure one it accepts any certificate. */
   SSLContext context(URI registry, boolean insecure) throws IOException {
     Path own = directory.resolve(registry.getRawAuthority());
     try {
@@ -71,7 +71,7 @@ record RegistryTls(Path directory) {
     return authorities;
   }
 
-  /** Those of the JDK serve if the system has none. */
+  /** Returns the host's CA certificates, or the JDK's if the host has none. */
   private static List<? extends Certificate> ofSystem()
       throws IOException, GeneralSecurityException {
     HostAuthorities host = HostAuthorities.find(System.getenv()).orElse(null);

@@ -1,4 +1,4 @@
-/** Asks registries for the digests of tags, without spending their quota of pulls. */
+/** Looks up the digests of image tags in registries, without using up their pull quota. */
 @NullMarked
 package io.skep.automation.registry;
 

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The leader's duty that runs the {@link Autoscaler}. */
+/** The actor that runs the {@link Autoscaler} on the leader. */
 public final class AutoscalerActor {
   private AutoscalerActor() {}
 
   /**
-   * Returns the behavior, which takes no messages from others.
+   * Returns the behavior, which takes no messages from other actors.
    *
-   * @param interval between two measurements of a service
-   * @param troubles is told all lasting troubles whenever they change; must not block
+   * @param interval the time between two measurements of a service
+   * @param troubles receives all unresolved problems whenever they change; must not block
    */
   public static Behavior<LoopActor.Message> create(
       LiveView view,

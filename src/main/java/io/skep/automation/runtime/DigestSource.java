@@ -3,9 +3,9 @@ package io.skep.automation.runtime;
 import io.skep.automation.DigestAnswer;
 import io.skep.automation.DigestQuestion;
 
-/** Finds the digests of tags. Thread-safe. */
+/** Looks up the digests of image tags in registries. Thread-safe. */
 @FunctionalInterface
 public interface DigestSource {
-  /** Finds one. Blocks until it is done or interrupted. */
+  /** Blocks until the lookup is done or interrupted. */
   DigestAnswer digest(DigestQuestion question) throws InterruptedException;
 }

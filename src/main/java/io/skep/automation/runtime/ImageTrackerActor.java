@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The leader's duty that runs the {@link ImageTracker}. */
+/** The actor that runs the {@link ImageTracker} on the leader. */
 public final class ImageTrackerActor {
   private ImageTrackerActor() {}
 
   /**
-   * Returns the behavior, which takes no messages from others.
+   * Returns the behavior, which takes no messages from other actors.
    *
-   * @param secrets opens the registry credentials of services
-   * @param troubles is told all lasting troubles whenever they change; must not block
+   * @param secrets decrypts the registry credentials of services
+   * @param troubles receives all unresolved problems whenever they change; must not block
    */
   public static Behavior<LoopActor.Message> create(
       LiveView view,

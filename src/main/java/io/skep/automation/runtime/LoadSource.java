@@ -4,13 +4,9 @@ import io.skep.automation.Load;
 import io.skep.automation.LoadQuestion;
 import java.io.IOException;
 
-/** Measures the load of services. Thread-safe. */
+/** Measures the load of services for the autoscaler. Thread-safe. */
 @FunctionalInterface
 public interface LoadSource {
-  /**
-   * Measures it. Blocks until it is done or interrupted.
-   *
-   * @throws IOException with words for the user, rather than guess
-   */
+  /** Blocks. Instead of guessing a load, throws {@link IOException} with a message for the user. */
   Load measure(LoadQuestion question) throws IOException, InterruptedException;
 }

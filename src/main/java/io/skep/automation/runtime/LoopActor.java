@@ -34,22 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a {@link ControlLoop}, and decides nothing. Each question has a virtual thread, so that a
- * slow one delays no other; those threads are interrupted when the actor ends.
+ * An actor that drives a {@link ControlLoop}: it feeds the loop ticks and responses, and executes
+ * the loop's steps. Each request runs on its own virtual thread, so that a slow one delays no
+ * other; these threads are interrupted when the actor stops.
  */
 public final class LoopActor<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LoopActor.class);
 
-  /** Answers a question; blocks. */
+  /** Performs a request to an external system; blocks. */
   interface Source<Q, A> {
     A answer(Q question) throws IOException, InterruptedException;
   }
 
-  /**
-   * What the leader gives the actor.
-   *
-   * @param troubles is told all lasting troubles whenever they change; must not block
-   */
+  /** The actor's dependencies. The listener gets all problems on each change; it must not block. */
   record Surroundings(
       LiveView view,
       Commands commands,
@@ -57,14 +54,14 @@ public final class LoopActor<Q, A> {
       IdSource ids,
       Consumer<List<Trouble>> troubles) {}
 
-  /** Its messages, all of which it sends to itself. */
+  /** The actor's messages, all of which it sends to itself. */
   public sealed interface Message {}
 
   private record Tick() implements Message {}
 
   private record Wake() implements Message {}
 
-  /** Names the actor that waits for it, since it may arrive after a restart. */
+  /** Work to run on the actor. Names its target instance, because it may arrive after a restart. */
   private record Returned(LoopActor<?, ?> to, Runnable handling) implements Message {}
 
   private final ActorRef<Message> self;
@@ -90,7 +87,7 @@ public final class LoopActor<Q, A> {
     this.source = source;
   }
 
-  /** Returns the behavior, which makes a new loop at each start. */
+  /** Returns the behavior, which creates a new loop at each start. */
   static <Q, A> Behavior<Message> create(
       Surroundings around, Supplier<ControlLoop<Q, A>> loops, Source<Q, A> source) {
     return Behaviors.<Message>setup(
@@ -179,7 +176,7 @@ public final class LoopActor<Q, A> {
     }
   }
 
-  /** Runs on the question's thread. */
+  /** Runs on the request's own thread. */
   private void ask(Q question) {
     try {
       A answer = source.answer(question);
@@ -189,7 +186,7 @@ public final class LoopActor<Q, A> {
     } catch (InterruptedException cancelled) {
       LOG.debug("{} has given up {}", loop.name(), question);
     } catch (RuntimeException e) {
-      // One service's odd answer must not restart the loop of all.
+      // An unexpected response for one service must not restart the loop for all services.
       LOG.error("{} failed at {}", loop.name(), question, e);
       answered(
           question, () -> loop.failed(view(), question, "internal error; see the daemon's log"));

@@ -1,4 +1,4 @@
-/** The leader's actors that carry out the plans of automation. */
+/** The leader's actors that run the autoscaler and the image tracker. */
 @NullMarked
 package io.skep.automation.runtime;
 
