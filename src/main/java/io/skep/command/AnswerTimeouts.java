@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Completes answers that take too long with a default, all after the same timeout.
+ * Completes futures with a default value if they take longer than one fixed timeout.
  *
- * <p>All answers share one timer. {@link CompletableFuture#completeOnTimeout} would start and
+ * <p>All futures share one timer. {@link CompletableFuture#completeOnTimeout} would start and
  * cancel one for each, and wake a thread both times.
  *
- * @param <T> the type of the answers
+ * @param <T> the type of the results
  */
 final class AnswerTimeouts<T> {
   private final long nanos;
@@ -24,12 +24,6 @@ final class AnswerTimeouts<T> {
   private final Queue<Waiting<T>> waiting = new ArrayDeque<>();
   private boolean planned;
 
-  /**
-   * Creates it with no pending answers.
-   *
-   * @param after the timeout
-   * @param late supplies the default answer
-   */
   AnswerTimeouts(Duration after, Supplier<T> late) {
     this.nanos = after.toNanos();
     this.late = late;
@@ -37,10 +31,7 @@ final class AnswerTimeouts<T> {
 
   private record Waiting<T>(long due, CompletableFuture<T> answer) {}
 
-  /**
-   * Returns a future that completes with the answer, or with the default after the timeout; the
-   * given future is not modified.
-   */
+  /** Returns a copy of the future that completes with the default value after the timeout. */
   CompletableFuture<T> of(CompletableFuture<T> answer) {
     CompletableFuture<T> inTime = answer.copy();
     if (!inTime.isDone()) {
@@ -86,8 +77,8 @@ final class AnswerTimeouts<T> {
   }
 
   /**
-   * Drops the answered ones at the head only. They are in order of arrival, so few answered ones
-   * stay in the queue behind one that is not.
+   * Drops completed futures from the head only. That suffices because the queue is in arrival
+   * order, so few completed ones stay behind a pending one.
    */
   private void dropAnswered() {
     while (!waiting.isEmpty() && waiting.element().answer().isDone()) {

@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of a leader that its commands are decided with.
+ * The parts of the leader that are needed to decide on commands.
  *
- * @param view the view of this manager
+ * @param view this manager's view of the swarm's state
  * @param committed the index of the last committed event
- * @param trouble why the journal accepts no writes at present; empty if it does
- * @param limits what clients may ask for
- * @param stamp completes the metadata of a command, see {@link SwarmClock#stamp}
+ * @param trouble why the journal currently accepts no writes; empty if it does
+ * @param limits the size and count limits for clients' commands
+ * @param stamp adds the clock offset to a command's metadata, see {@link SwarmClock#stamp}
  */
 public record CommandContext(
     LiveView view,

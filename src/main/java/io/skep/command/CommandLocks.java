@@ -14,12 +14,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commands concurrently, except those that lock the same thing in different modes: these run
- * one after the other, in order of arrival. Thread-safe.
+ * Runs commands concurrently, except those that take the same lock in different modes, which run
+ * one after the other in order of arrival. Thread-safe.
  *
- * <p>Each lock has a queue of groups; all commands of a group lock it in the same mode. A command
- * enters all its queues at once and begins when its group is at the head of each. So it waits only
- * for commands that came before it, and there are no deadlocks.
+ * <p>Each lock has a queue of groups; all commands of a group take the lock in the same mode. A
+ * command enters all its queues atomically, and starts when its group is at the head of each. So it
+ * waits only for commands that came before it, and there are no deadlocks.
  */
 final class CommandLocks {
   private static final class Group {
@@ -41,7 +41,7 @@ final class CommandLocks {
     }
   }
 
-  /** A command, and in how many queues its group is not at the head yet. */
+  /** A command, with the number of queues in which its group is not at the head yet. */
   private static final class Waiting {
     final Runnable begin;
     int behind;
@@ -56,9 +56,9 @@ final class CommandLocks {
   private final Map<String, Line> lines = new HashMap<>();
 
   /**
-   * Creates it with no locks held.
+   * Creates the lock table.
    *
-   * @param maximumWaiting how many commands may wait for one lock; more become unavailable
+   * @param maximumWaiting how many commands may wait for one lock; further ones fail as unavailable
    * @param starter runs the commands that had to wait
    */
   CommandLocks(int maximumWaiting, Executor starter) {
@@ -138,7 +138,7 @@ final class CommandLocks {
             });
   }
 
-  /** Releases the locks, and returns the commands that can begin now. */
+  /** Releases the locks, and returns the commands that can start as a result. */
   private synchronized List<Waiting> leave(Map<String, String> locks) {
     List<Waiting> next = new ArrayList<>();
     for (String name : locks.keySet()) {

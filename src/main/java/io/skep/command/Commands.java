@@ -31,21 +31,18 @@ import io.skep.model.VolumeId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends commands to entities. Each stage completes once this manager's view holds what the command
- * wrote, so that callers read their own writes. Stages never fail: an error is a {@link
+ * Sends commands to entities. Each stage completes once this manager's view holds the events that
+ * the command wrote, so that callers read their own writes. Stages never fail: an error is a {@link
  * CommandResult} too.
  */
 public interface Commands {
-  /** Sends a command to the cluster object. */
   CompletionStage<CommandResult> cluster(ClusterCommand command, Meta meta);
 
-  /** Sends a command to a node. */
   CompletionStage<CommandResult> node(NodeId id, NodeCommand command, Meta meta);
 
   /** Sends a command to a service. Refuses the creation if the name is in use. */
   CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta);
 
-  /** Sends a command to a task. */
   CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta);
 
   /**
@@ -72,8 +69,8 @@ public interface Commands {
   /**
    * Sends a command to a subscription. Refuses the creation if the name is in use.
    *
-   * <p>Acknowledgements are answered at once, and stored together with later ones, unless they ask
-   * for more.
+   * <p>An acknowledgement returns immediately and is stored later in a batch, unless it sets {@code
+   * atOnce}.
    */
   CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta);
@@ -84,10 +81,10 @@ public interface Commands {
    */
   long acknowledged(SubscriptionId id);
 
-  /** Sends a command to a deployment. Refuses its start while the stack has another under way. */
+  /** Sends a command to a deployment. Refuses the start while the stack has an active one. */
   CompletionStage<CommandResult> deployment(DeploymentId id, DeploymentCommand command, Meta meta);
 
-  /** Sends a command to a move. Refuses its start while another one has one of its volumes. */
+  /** Sends a command to a move of local volumes. Refuses the start if another move has a volume. */
   CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta);
 
   /**
@@ -105,18 +102,18 @@ public interface Commands {
   CompletionStage<CommandResult> refusal(String requestId, CommandRefused refused, Meta meta);
 
   /**
-   * Records a finding or a decision about local volumes.
+   * Records an observation or a decision about local volumes.
    *
    * @param id a unique ID for the event
    */
   CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta);
 
-  /** Records that the history before a horizon becomes incomplete. */
+  /** Records that retention empties or archives the events up to a log index. */
   CompletionStage<CommandResult> history(HistoryEvent event, Meta meta);
 
-  /** Changes the policy. Refused until an upgrade to its format is finished. */
+  /** Changes the access policy. Refused while the swarm's storage format lacks the feature. */
   CompletionStage<CommandResult> access(AccessEvent change, Meta meta);
 
-  /** Records that a client enters a container; refused like {@link #access}. */
+  /** Records an exec, attach, copy or kill on a container; refused like {@link #access}. */
   CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta);
 }

@@ -37,11 +37,12 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.jspecify.annotations.Nullable;
 
-/** The persistent actor of each kind of entity. */
+/** Creates the persistent actor for each kind of entity. */
 record EntityActors(PersistenceId pid, ViewStates states) {
   /**
-   * The actor of an entity. Those that get events all their life start from the view, as the
-   * archive may have some of these. The others keep all their events while they exist.
+   * Returns the behavior of an entity. Long-lived entities start from the view, because some of
+   * their events may be archived. The others keep all their events while they exist, and replay
+   * them.
    *
    * @throws IllegalArgumentException for {@link EntityKind#TERM}, which takes no commands
    */

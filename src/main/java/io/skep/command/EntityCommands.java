@@ -63,12 +63,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * Sends commands to entities through the {@link EntityRouter} of this leader.
  *
- * <p>A command that depends on several objects, such as on a name or a port, goes through {@link
- * AdmissionControl}. It keeps its locks until its outcome is known, even if its client was answered
- * earlier because of a timeout.
+ * <p>A command that depends on other objects, such as on a name or a port being free, goes through
+ * {@link AdmissionControl}. The command holds its locks until its outcome is known, even if its
+ * client has timed out.
  */
 public final class EntityCommands implements Commands {
-  /** The id of the only entity of its kind. */
+  /** The entity id of the cluster object, of which there is only one. */
   private static final String SWARM = "swarm";
 
   private final ActorRef<EntityRouter.Message> router;
@@ -107,13 +107,13 @@ public final class EntityCommands implements Commands {
 
   /**
    * Creates commands that wait for their outcome without a timeout. Controllers that derive the
-   * next command from the view need this: after a timeout, a command could still be carried out in
+   * next command from the view need this: after a timeout, a command could still be executed in
    * addition to the one that replaced it.
    *
-   * @param open the pending answers, which end with the router
-   * @param quorum tells which managers respond
-   * @param maximumWaiting how many commands may wait for one lock, such as for a port; more are
-   *     answered as unavailable
+   * @param open the pending results, which are completed when the router stops
+   * @param quorum reports which managers respond
+   * @param maximumWaiting how many commands may wait for one lock, such as for a port; further ones
+   *     fail as unavailable
    */
   public static EntityCommands patient(
       ActorRef<EntityRouter.Message> router,
@@ -137,12 +137,7 @@ public final class EntityCommands implements Commands {
         outcome -> outcome);
   }
 
-  /**
-   * Returns the same commands with a timeout.
-   *
-   * @param timeout after this time a command is answered as unavailable; it may still be carried
-   *     out
-   */
+  /** Returns a variant whose commands time out as unavailable; they may still be executed. */
   public EntityCommands within(Duration timeout) {
     AnswerTimeouts<CommandResult> answerTimeouts =
         new AnswerTimeouts<>(
@@ -333,7 +328,7 @@ public final class EntityCommands implements Commands {
     return ifAllowed(Feature.EXEC_RECORDS, () -> route(EntityKind.EXEC, id, entered, meta));
   }
 
-  /** Keeps events out of the log that a manager of the previous release could not read. */
+  /** Refuses the command if a manager of an earlier release could not read its events. */
   private CompletionStage<CommandResult> ifAllowed(
       Feature feature, Supplier<CompletionStage<CommandResult>> command) {
     return view().allows(feature)
@@ -346,7 +341,7 @@ public final class EntityCommands implements Commands {
     return inTime(quota.admit(kind, id, command, () -> seen(kind, id, command, meta)));
   }
 
-  /** Completes once the view holds the outcome, without a timeout. */
+  /** Sends the command; completes once the view holds the outcome, without a timeout. */
   private CompletableFuture<CommandResult> seen(
       EntityKind kind, String id, Object command, Meta meta) {
     Optional<Rejection> tooNew = FormatRules.against(view(), command);
@@ -359,7 +354,7 @@ public final class EntityCommands implements Commands {
     if (!first.took(view(), route)) {
       router.tell(route);
     }
-    // What follows the command of a service only hands the outcome on.
+    // The callbacks of a service command only pass the result on, so they need no thread pool.
     LiveView.Waking waking =
         kind == EntityKind.SERVICE ? LiveView.Waking.AT_ONCE : LiveView.Waking.IN_A_POOL;
     return answer
@@ -374,9 +369,7 @@ public final class EntityCommands implements Commands {
         .exceptionally(ended -> new CommandResult.Unavailable(String.valueOf(ended.getMessage())));
   }
 
-  /**
-   * Whether the command wrote an event, or may have: the outcome of an unavailable one is unknown.
-   */
+  /** An unavailable command may have written events too, because its outcome is unknown. */
   private static boolean isEffective(CommandResult commandResult) {
     return commandResult instanceof CommandResult.Unavailable
         || (commandResult instanceof CommandResult.Done done && done.changed());

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * command is answered, even if its entity or the router stops.
  */
 public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
-  /** The messages that the router receives. */
   public sealed interface Message {}
 
   /** A command for an entity; {@code answer} is always completed, never exceptionally. */
@@ -56,7 +55,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
 
   private record Sweep() implements Message {}
 
-  /** An entity whose actor is running. */
+  /** A running entity actor, with its commands in flight and those queued while it stops. */
   private static final class Resident {
     final String key;
     final ActorRef<EntityMessage<Object>> actor;
@@ -71,7 +70,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     }
   }
 
-  /** Beyond this many idle entities, those that were not used for longest are passivated early. */
+  /** Above this number of idle entities, the least recently used are passivated early. */
   private static final int MOST_IDLE = 20_000;
 
   private final int maximumWaiting;
@@ -102,13 +101,13 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   /**
    * Creates the router.
    *
-   * @param idle how long an entity stays without a command; up to twice as long, and shorter if
-   *     more than 20,000 are idle
-   * @param maximumWaiting how many commands may be pending for one entity; more are answered as
+   * @param idle how long an unused entity stays active; up to twice as long, and shorter if more
+   *     than 20,000 are idle
+   * @param maximumWaiting how many commands may be pending for one entity; further ones fail as
    *     unavailable
-   * @param open the pending answers, which end with this router
-   * @param states what entities start from
-   * @param first is told which entities have an actor
+   * @param open the pending results, which are completed when this router stops
+   * @param states supplies the initial states of entities
+   * @param first is notified of which entities have an actor
    */
   public static Behavior<Message> create(
       Duration idle,
@@ -155,7 +154,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     return this;
   }
 
-  @SuppressWarnings("unchecked") // the kind names both the commands and the behavior
+  @SuppressWarnings("unchecked") // the kind determines both the command type and the behavior
   private Resident start(String key, Route route) {
     Behavior<EntityMessage<Object>> behavior =
         (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id(), states);
@@ -218,7 +217,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     List<Route> waiting = new ArrayList<>();
     CommandResult outcome = failed(why);
     if (outcome instanceof CommandResult.Refused && !gone.open.isEmpty()) {
-      // The journal has refused this one write. The entity has not begun with the later commands.
+      // The journal refused only the first write. The later commands never ran, so they are resent.
       waiting.addAll(gone.open.values());
       waiting.removeFirst().answer().complete(outcome);
     } else {

@@ -17,24 +17,24 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates services on the caller's thread. Starting an actor and recovering it from no events costs
- * more than the write itself; the actor starts with the next command. Thread-safe.
+ * A fast path that creates services on the caller's thread, because starting an actor and
+ * recovering it from no events costs more than the write. The next command starts the actor.
+ * Thread-safe.
  */
 public final class FirstWrites {
-  /** The part of the journal that is needed. */
+  /** The one journal operation that the fast path needs. */
   @FunctionalInterface
   public interface Journal {
-    /** Writes the first events of an entity; empty if it cannot, so that an actor has to. */
+    /** Writes the first events of an entity; empty if that must be left to the entity's actor. */
     Optional<CompletionStage<?>> begin(
         String persistenceId, List<?> events, BooleanSupplier hasNoActor);
   }
 
   private final Journal journal;
 
-  /** The entities with an actor, which must remain their only writer. */
+  /** The persistence ids of entities with an actor, which must remain their only writer. */
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 
-  /** Creates it for one router. */
   public FirstWrites(Journal journal) {
     this.journal = journal;
   }
@@ -48,7 +48,7 @@ public final class FirstWrites {
     running.remove(persistenceId);
   }
 
-  /** Carries out the command if it creates a service, and returns whether it does. */
+  /** Executes the command if it creates a service; returns false if the router must handle it. */
   boolean took(SwarmView view, EntityRouter.Route route) {
     if (!(route.command() instanceof ServiceCommand command)
         || route.answer().isDone()

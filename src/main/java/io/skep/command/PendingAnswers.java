@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending answers to the commands of one term. Thread-safe.
+ * The pending results of the commands of one Raft term. Thread-safe.
  *
- * <p>A command may be sent to a router that has just stopped, which would never answer it. So the
- * answers belong to the term and not to the router, and all of them complete when the term ends.
+ * <p>A command may be sent to a router that has just stopped, which would never reply. So the
+ * results belong to the term and not to the router, and all of them complete when the term ends.
  */
 public final class PendingAnswers {
   private static final CommandResult LOST =
@@ -20,12 +20,9 @@ public final class PendingAnswers {
   private @Nullable Map<Long, CompletableFuture<CommandResult>> open = new HashMap<>();
   private long lastNumber;
 
-  /** Creates it with no pending answers. */
   public PendingAnswers() {}
 
-  /**
-   * Returns a new answer, for the caller to complete; after {@link #close} it is completed already.
-   */
+  /** Returns a new future for the caller to complete; after {@link #close}, a completed one. */
   CompletableFuture<CommandResult> open() {
     CompletableFuture<CommandResult> answer = new CompletableFuture<>();
     synchronized (this) {
@@ -46,10 +43,7 @@ public final class PendingAnswers {
     }
   }
 
-  /**
-   * Completes all pending and all future answers as unavailable: whether their commands were stored
-   * is unknown.
-   */
+  /** Completes all pending and later results as unavailable, since their outcome is unknown. */
   void close() {
     List<CompletableFuture<CommandResult>> all;
     synchronized (this) {

@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses commands that exceed a limit. What a command asks for counts from the moment at which it
- * is admitted, so that commands at the same time cannot exceed a limit together. Thread-safe.
+ * Refuses commands that exceed a size or count limit. A command's demand is reserved as soon as it
+ * is admitted, so that concurrent commands cannot exceed a limit together. Thread-safe.
  */
 final class Quota {
   private final Limits limits;
   private final Supplier<SwarmView> views;
 
-  /** How many commands with a claim are under way, by persistence id. */
+  /** The number of commands in progress that hold a reservation, by persistence id. */
   private final Map<String, Integer> underWay = new HashMap<>();
 
   private @Nullable Usage usage;
@@ -37,7 +37,7 @@ final class Quota {
   /**
    * Passes a command on if it is within the limits.
    *
-   * @param next executes it; completes once the view holds the outcome
+   * @param next executes the command; completes once the view holds the outcome
    */
   CompletableFuture<CommandResult> admit(
       EntityKind kind, String id, Object command, Supplier<CompletableFuture<CommandResult>> next) {

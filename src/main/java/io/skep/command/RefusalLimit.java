@@ -14,24 +14,24 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records refused commands in the log, but repeated ones only once a minute with their number. So a
- * client in a loop cannot fill the disk. Thread-safe.
+ * Records refused commands in the log, but repeated ones only once a minute with their count, so
+ * that a client in a loop cannot fill the disk. Thread-safe.
  */
 public final class RefusalLimit implements RefusalLog {
-  /** How long equal refusals are counted before their number is recorded. */
+  /** How long identical refusals are counted before their count is recorded. */
   static final Duration PERIOD = Duration.ofMinutes(1);
 
-  /** How many different refusals of a client are recorded in that time; others are only counted. */
+  /** How many distinct refusals of a client are recorded per period; others are only counted. */
   static final int DIFFERENT = 100;
 
-  /** How many characters of a name and of a reason are recorded; both may be a client's text. */
+  /** Limits the recorded name and reason, because both may come from a client. */
   static final int LONGEST = 2_000;
 
   private static final String MORE = "more commands were refused than are recorded each minute";
 
   private record Refusal(Principal principal, String kind, String target, String reason) {}
 
-  /** The refusals since the last one that was recorded. */
+  /** The repeats of a refusal since it was last recorded. */
   private record Repeated(Meta last, long times) {}
 
   private final BiConsumer<CommandRefused, Meta> recorder;
@@ -39,7 +39,7 @@ public final class RefusalLimit implements RefusalLog {
   private Instant begun = Instant.EPOCH;
 
   /**
-   * Creates it.
+   * Creates the log.
    *
    * @param recorder writes an event; must not block
    */
@@ -72,9 +72,10 @@ public final class RefusalLimit implements RefusalLog {
     return recent.keySet().stream().filter(each -> each.principal().equals(principal)).count();
   }
 
-  /** Records the numbers of repeated refusals, if the period has ended. Called regularly. */
+  /** Records the counts of repeated refusals, if the period has ended. Called regularly. */
   public synchronized void recordRepeated(Instant now) {
-    // Commands arrive a little out of order; a time long before the period means a clock set back.
+    // Uses abs() because commands arrive slightly out of order, while a time long before the period
+    // means that the clock was set back.
     if (Duration.between(begun, now).abs().compareTo(PERIOD) < 0) {
       return;
     }

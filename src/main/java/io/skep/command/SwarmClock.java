@@ -19,28 +19,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager's time of day, and its offset from the swarm's steady time, which no step of any clock
- * changes. The leader stores the offset with each event; {@link ClockShift} says what for.
+ * A manager's wall clock, and its offset from the swarm's steady time, which is unaffected when a
+ * clock is stepped (set). The leader stores the offset with each event, so that {@link ClockShift}
+ * can keep delays at their length across a step.
  *
- * <p>The steady time is the host's monotonic time plus a base. A follower learns the base from the
- * events that arrive, so it can go on from there when it leads. A manager that has not learned it
- * trusts its own clock, unless that is behind the log. All numbers are milliseconds. Thread-safe.
+ * <p>The steady time is the host's monotonic time plus a base. A follower learns the base from
+ * arriving events, so that it can continue the steady time as leader. A manager that has not
+ * learned it trusts its own clock, unless that is behind the log. Times are milliseconds.
+ * Thread-safe.
  */
 public final class SwarmClock implements InstantSource {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmClock.class);
 
-  /** Smaller differences are errors of measurement. */
+  /** Smaller differences are measurement errors, not clock steps. */
   private static final long SMALLEST_STEP = 1_000;
 
-  /** How far apart two events must arrive to show that they are fresh. */
+  /** How far apart two events must arrive to show that they are live, not a catch-up. */
   private static final long FRESH_APART = 2_000;
 
-  /** Events before so many others are old, even if they are read as fast as they were written. */
+  /** With a larger backlog, events are old even if they are read as fast as they were written. */
   private static final long MOST_UNREAD = 1_000;
 
   private static final int ARRIVALS = 16;
 
-  /** For how long after a step a command may still arrive with a time from before it. */
+  /** For how long after a step a command may still arrive with a time from before the step. */
   private static final long LATE_COMMANDS = 60_000;
 
   private final InstantSource wall;
@@ -55,7 +57,7 @@ public final class SwarmClock implements InstantSource {
   private @Nullable SwarmView shifted;
 
   private record Arrival(long at, long base) {
-    /** Whether both came about as far apart as they happened, which they do not in a catch-up. */
+    /** Whether the two events arrived about as far apart as they occurred, unlike in a catch-up. */
     boolean keepsPaceWith(Arrival earlier) {
       long apart = at - earlier.at;
       return apart >= FRESH_APART && Math.abs(base - earlier.base) <= apart / 4;
@@ -67,9 +69,9 @@ public final class SwarmClock implements InstantSource {
   /**
    * Creates the clock of a manager that has just started.
    *
-   * @param nanos the monotonic time
-   * @param known the base from an earlier process with the same monotonic time
-   * @param keeper is told the base when that changes
+   * @param nanos the monotonic time, in nanoseconds
+   * @param known the base saved by an earlier process with the same monotonic clock
+   * @param keeper saves the base whenever it changes
    */
   public SwarmClock(
       InstantSource wall, LongSupplier nanos, OptionalLong known, LongConsumer keeper) {
@@ -80,12 +82,12 @@ public final class SwarmClock implements InstantSource {
     this.keptBase = base;
   }
 
-  /** Creates a clock that keeps nothing for the next process. */
+  /** Creates a clock that saves no base for the next process. */
   public SwarmClock(InstantSource wall, LongSupplier nanos) {
     this(wall, nanos, OptionalLong.empty(), _ -> {});
   }
 
-  /** Returns the time of day. */
+  /** Returns the wall-clock time. */
   @Override
   public Instant instant() {
     return wall.instant();
@@ -110,7 +112,7 @@ public final class SwarmClock implements InstantSource {
     long steady = last.time().toEpochMilli() - Objects.requireNonNullElse(last.clockOffset(), 0L);
     Arrival arrival = new Arrival(now, steady - now);
     if (arrivals.stream().anyMatch(arrival::keepsPaceWith)) {
-      // An event arrives after it has happened, so the highest base is the nearest to the truth.
+      // An event arrives after it occurred, so the highest base is the most accurate.
       setBase(arrivals.stream().mapToLong(Arrival::base).reduce(arrival.base(), Math::max));
     }
     if (arrivals.isEmpty() || now - arrivals.getLast().at() >= FRESH_APART / 4) {
@@ -121,7 +123,7 @@ public final class SwarmClock implements InstantSource {
     }
   }
 
-  /** Begins a term with a view that has all events of earlier ones. */
+  /** Starts a term as leader; the view must have all events of earlier terms. */
   public synchronized void lead(SwarmView view) {
     leads = true;
     arrivals.clear();
@@ -134,7 +136,7 @@ public final class SwarmClock implements InstantSource {
     setBase(Math.abs(learned - own) > SMALLEST_STEP ? learned : own);
   }
 
-  /** Ends the term. */
+  /** Ends the term as leader. */
   public synchronized void follow() {
     leads = false;
     shifted = null;
@@ -148,13 +150,13 @@ public final class SwarmClock implements InstantSource {
     }
   }
 
-  /** Returns the present time by the clock with this offset, such as that of a view. */
+  /** Returns the current time on a clock with this offset, such as that of a view. */
   public synchronized Instant instant(long wanted) {
     Instant now = read();
     return now.plusMillis(wanted - offset);
   }
 
-  /** Returns the view by the time of day, even if no event has been written since a step. */
+  /** Returns the view shifted to the wall clock, even if no event was written since a step. */
   public synchronized SwarmView present(SwarmView view) {
     var _ = read();
     if (view.clockOffset() == offset) {
@@ -169,7 +171,7 @@ public final class SwarmClock implements InstantSource {
     return last;
   }
 
-  /** Returns the metadata to store: with the offset of the clock that gave its time, unless 0. */
+  /** Returns the metadata with the offset that the clock had at its time; 0 is stored as null. */
   public synchronized Meta stamp(Meta meta) {
     Long given = meta.clockOffset();
     long its = given != null ? given : offsetAt(meta.time());
@@ -188,13 +190,13 @@ public final class SwarmClock implements InstantSource {
         : offset;
   }
 
-  /** Returns the time of day, and updates the offset if the clock has been set. */
+  /** Returns the wall-clock time, and updates the offset if the clock was stepped. */
   private Instant read() {
     long before = monotonic();
     Instant now = wall.instant();
     long after = monotonic();
     Long known = base;
-    // A thread that was held up between the readings would see a step where there is none.
+    // A thread that was delayed between the readings would see a step where there is none.
     if (after - before > SMALLEST_STEP / 10) {
       return known == null ? now : Instant.ofEpochMilli(after + known + offset);
     }

@@ -9,16 +9,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The states of entities, taken from the view. It is folded with their own deciders, so it has what
- * a replay of their events would give.
+ * Supplies the initial states of entities from the view. The view is built by the entities' own
+ * deciders, so it has the same states that replaying their events would yield.
  *
  * @param committed the index of the last committed event
- * @param shortened whether an entity has lost events to the archive, by its persistence id
+ * @param shortened tests by persistence id whether some events of an entity have been archived
  */
 public record ViewStates(LiveView view, LongSupplier committed, Predicate<String> shortened) {
   /**
-   * Returns the state of an object. It is empty for a new or removed one, which the view lacks,
-   * unless its events cannot be replayed.
+   * Returns the source of an entity's state; empty if the entity must replay its events, which a
+   * new or removed one does because it is not in the view, unless its events are archived.
    */
   <S> Optional<KnownState<S>> of(String persistenceId, Function<SwarmView, Optional<S>> object) {
     if (object.apply(view.current()).isEmpty() && !shortened.test(persistenceId)) {

@@ -10,9 +10,6 @@ public sealed interface CommandResult {
   /** The entity refused the command; nothing was written except the audit trail. */
   record Refused(Rejection why) implements CommandResult {}
 
-  /**
-   * The command could not be stored: the journal is unavailable or the leadership is lost. May be
-   * retried.
-   */
+  /** The write was not confirmed: the journal is unavailable or leadership was lost. Retryable. */
   record Unavailable(String reason) implements CommandResult {}
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The condition that the other objects of the swarm put on a command.
+ * A check of a command against the other objects of the swarm, such as that a name is free.
  *
  * <p>The verdict holds only as long as the state that it was based on does not change. So a rule
  * also names the locks that protect this state: commands that hold the same lock in different modes
@@ -21,7 +21,6 @@ public record AdmissionRule(
   /** For commands that depend on no other object. */
   static final AdmissionRule NONE = new AdmissionRule(Map.of(), view -> Optional.empty());
 
-  /** Copies the locks. */
   public AdmissionRule {
     locks = Map.copyOf(locks);
   }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public final class CanaryRules {
   private CanaryRules() {}
 
-  /** Returns why a command to a service must be refused. */
+  /** Returns why a command to a service must be refused; empty if it is allowed. */
   static Optional<Rejection> against(
       SwarmView view, ServiceId id, ServiceCommand command, ServiceSpec next) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
@@ -62,7 +62,10 @@ public final class CanaryRules {
         .or(() -> unshared(view, before.stable().spec(), next));
   }
 
-  /** A group does not help, as a canary has the slot of an old task, and so gets its volume. */
+  /**
+   * Refuses a cluster volume that a canary cannot share with an old task. A volume group does not
+   * help, because a canary has the old task's slot and so gets the same volume.
+   */
   private static Optional<Rejection> unshared(
       SwarmView view, ServiceSpec stable, ServiceSpec next) {
     Volumes volumes = view.shared().volumes();
@@ -85,7 +88,11 @@ public final class CanaryRules {
     return Optional.empty();
   }
 
-  /** The routing mesh and the virtual addresses follow the service's spec, not those of tasks. */
+  /**
+   * Returns a mesh port or network that the next spec removes. The old tasks would lose it
+   * immediately, because the routing mesh and virtual IPs follow the service's spec, not the
+   * tasks'.
+   */
   private static Optional<String> lost(SwarmView view, ServiceSpec stable, ServiceSpec next) {
     Set<PortConfig> ports = Set.copyOf(Endpoints.ports(next));
     List<NetworkId> networks = networks(view, next);
@@ -110,7 +117,7 @@ public final class CanaryRules {
         .toList();
   }
 
-  /** Refuses a promotion that would stop old tasks in favour of canaries that do not serve. */
+  /** Refuses a promotion that would replace old tasks with canaries that are not ready. */
   public static Optional<Rejection> againstPromotion(SwarmView view, ServiceId id) {
     return CanaryProgress.of(view, id)
         .filter(progress -> !progress.isReady())

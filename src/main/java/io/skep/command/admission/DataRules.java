@@ -8,11 +8,11 @@ import io.skep.state.SwarmView;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rules for findings and decisions about local volumes. */
+/** The admission rule for events that update the swarm's records of node-local volumes. */
 public final class DataRules {
   private DataRules() {}
 
-  /** Returns the rule for an event: the swarm has its format, and its record is unchanged. */
+  /** Requires that the storage format has volume records, and that the record is unchanged. */
   public static AdmissionRule of(DataEvent event) {
     Map<String, String> locks =
         event instanceof DataEvent.OfVolume it

@@ -14,7 +14,6 @@ import java.util.Optional;
 public final class DeploymentRules {
   private DeploymentRules() {}
 
-  /** Returns the rule for a command to a deployment. */
   public static AdmissionRule of(DeploymentId id, DeploymentCommand command) {
     if (!(command instanceof StartDeployment start)) {
       return AdmissionRule.NONE;
@@ -28,7 +27,7 @@ public final class DeploymentRules {
                 : againstStart(view, stack));
   }
 
-  /** Returns why no deployment of a stack can start now. */
+  /** Returns why a deployment of the stack cannot start; empty if it can. */
   public static Optional<Rejection> againstStart(SwarmView view, String stack) {
     return view.cluster() != null && !view.allows(Feature.DEPLOYMENTS)
         ? Optional.of(Feature.DEPLOYMENTS.refusal())

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that each {@link DeviceLabel} in effect is valid, and was set with the privileged right.
- * Earlier releases let anybody store it, so none of theirs may pass into the format that honours
- * it.
+ * Earlier releases let anybody store the label, so an upgrade to the storage format that honours it
+ * is refused while any service has it.
  */
 final class DeviceRules {
   private DeviceRules() {}
 
-  /** Checks a spec that takes effect, also an earlier one. A label that stays is let through. */
+  /** Checks a spec that takes effect, including by rollback. An unchanged label is accepted. */
   static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     String wanted = DeviceLabel.text(spec.taskTemplate());
     if (wanted.isEmpty()
@@ -59,9 +59,7 @@ final class DeviceRules {
                 .formatted(names, DeviceLabel.LABEL));
   }
 
-  /**
-   * The specs from which a container may be created without a further check of anybody's rights.
-   */
+  /** Returns the specs from which a container may be created without another permission check. */
   static Stream<TaskSpec> mayStart(SwarmView view, ServiceId id, Service service) {
     return Stream.concat(
         Stream.concat(Stream.of(service.spec()), Stream.ofNullable(service.previousSpec()))

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a domain in one stack. Within a stack it may pass from one service to another, in either
- * order; the conversion of the stack's files refuses a domain that two of them name.
+ * Ensures that a domain in Traefik router labels is used by one stack only. Within a stack it may
+ * move between services, in either order; converting the stack's files refuses duplicates.
  */
 final class DomainRules {
   private DomainRules() {}

@@ -11,11 +11,14 @@ import io.skep.state.SwarmView;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the labels that hold back the tasks of a service while a leader might ignore them. */
+/**
+ * Refuses the labels that delay or prevent the start of a service's tasks, as long as a manager of
+ * an earlier release, which ignores them, could become the leader.
+ */
 final class FirstStartRules {
   private FirstStartRules() {}
 
-  /** A label that stays is let through, as an earlier release may have accepted it. */
+  /** An unchanged label is accepted, because an earlier release may have stored it. */
   static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     return tooNew(view, before, spec, DataHosts.LABEL, Feature.DATA_HOSTS)
         .or(() -> tooNew(view, before, spec, StartAfter.LABEL, Feature.START_AFTER))

@@ -18,8 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps a swarm of format 1 readable for Skep 0.1.0. Skep 0.2.0 wrote the events of these features
- * in any format, so a swarm that uses one of them has no way back to lose, and keeps them all.
+ * Refuses commands that the swarm's storage format does not allow.
+ *
+ * <p>A swarm of format 1 stays readable for Skep 0.1.0. But Skep 0.2.0 wrote the events of the
+ * features in {@link #feature} in any format, so a swarm that uses one of them already cannot be
+ * downgraded, and may use them all.
  */
 public final class FormatRules {
   private FormatRules() {}
@@ -59,7 +62,7 @@ public final class FormatRules {
     };
   }
 
-  /** Whether only what Skep 0.1.0 can read may be written. */
+  /** Whether the swarm can still be downgraded to Skep 0.1.0, so that writes must stay readable. */
   public static boolean keepsFirstFormat(SwarmView view) {
     return view.cluster() != null
         && !view.allows(Feature.RETENTION)
@@ -69,7 +72,7 @@ public final class FormatRules {
             .allMatch(network -> network.value().containers().isEmpty());
   }
 
-  /** Describes what does not happen until the upgrade is finished, although nobody is refused. */
+  /** Describes the features that are silently inactive until the upgrade is finished. */
   public static List<String> suspended(SwarmView view) {
     return Stream.of(Feature.EXEC_RECORDS, Feature.APPROVAL_ENDS, Feature.RETENTION)
         .filter(feature -> view.cluster() != null && !view.allows(feature))

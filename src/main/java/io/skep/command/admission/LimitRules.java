@@ -33,18 +33,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Applies the limits to commands, whether they are executed or only tried. */
+/** Applies the size and count limits to commands, both in real and in dry runs. */
 public final class LimitRules {
   private LimitRules() {}
 
   /**
-   * What a command asks for.
+   * The resources that a command requests.
    *
-   * @param refusal why the object would be too large by itself
+   * @param refusal why the object alone would be too large
    * @param demand what the object would add to the {@link Usage} of the swarm
    */
   public record Claim(Optional<Exceeded> refusal, Demand demand) {
-    /** That of a command that needs no room. */
+    /** The claim of a command that needs no resources; the object is still measured afterwards. */
     static final Claim NOTHING = new Claim(Optional.empty(), Demand.NONE);
   }
 
@@ -54,7 +54,8 @@ public final class LimitRules {
     Supplier<Optional<Object>> before = () -> spec(view, kind, id);
     return Optional.ofNullable(
         switch (command) {
-          // The orchestrator has checked the spec. It could do nothing about a full swarm.
+          // Always allowed: the orchestrator has checked the spec, and could not react to a full
+          // swarm.
           case ServiceCommand.FallBackService back -> Claim.NOTHING;
           case ServiceCommand.SetUpdateStatus status -> null;
           case ServiceCommand.PromoteCanaries promote -> null;
@@ -89,7 +90,7 @@ public final class LimitRules {
         });
   }
 
-  /** Returns why these services could not have these specs together; measures the whole swarm. */
+  /** Returns the limit that these specs would exceed together. Measures the whole swarm. */
   public static Optional<Exceeded> against(
       Limits limits, SwarmView view, Map<ServiceId, ServiceSpec> specs) {
     Usage usage = new Usage(limits, view);
@@ -106,7 +107,7 @@ public final class LimitRules {
     return Optional.empty();
   }
 
-  /** Returns why a service could not have this spec, whatever else is in the swarm. */
+  /** Returns the limit that this spec alone would exceed, regardless of the rest of the swarm. */
   public static Optional<Exceeded> against(
       Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     return ServiceLimits.check(
@@ -118,8 +119,8 @@ public final class LimitRules {
   }
 
   /**
-   * A service that is stored above a limit counts with the tasks that it has, so that it blocks no
-   * others.
+   * Returns the demand of a service. An existing service above a limit counts only with the tasks
+   * that it actually has, so that it does not block other services.
    */
   private static Demand demand(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     boolean global = spec.isGlobal();
@@ -152,7 +153,6 @@ public final class LimitRules {
         () -> before.get().map(spec -> Size.of(spec).bytes()).orElse(0L));
   }
 
-  /** What an object demands as it is. */
   static Demand present(Limits limits, SwarmView view, EntityKind kind, String id) {
     return spec(view, kind, id)
         .map(

@@ -3,18 +3,16 @@ package io.skep.command.admission;
 import io.skep.model.EntityKind;
 import io.skep.model.spec.PortConfig;
 
-/** The names and modes of the locks that commands take. */
+/** The names and modes of the locks that commands take. Only equal modes can share a lock. */
 final class LockNames {
-  /** Whether there is an ingress network, and which. */
+  /** Guards the existence and identity of the ingress network. */
   static final String INGRESS = "the ingress network";
 
-  /** The subnets of all networks. */
   static final String SUBNETS = "the subnets of networks";
 
-  /** The published ports that the swarm assigns. */
+  /** Guards the published ports that the swarm assigns automatically. */
   static final String PICKED_PORTS = "the ports that the swarm picks";
 
-  /** The set of managers. */
   static final String MANAGERS = "the number of managers";
 
   /** The mode for a command whose spec refers to the object. */

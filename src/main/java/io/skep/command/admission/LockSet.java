@@ -8,14 +8,11 @@ final class LockSet {
   private final String self;
   private final Map<String, String> modes = new TreeMap<>();
 
-  /** Creates a set for a command to the object with this id. */
   LockSet(String self) {
     this.self = self;
   }
 
-  /**
-   * Adds an exclusive lock. Commands to the same object share it, as the entity orders them itself.
-   */
+  /** Adds an exclusive lock. Commands to the same object share it; their entity serializes them. */
   LockSet alone(String name) {
     modes.put(name, self);
     return this;

@@ -17,7 +17,6 @@ import java.util.Optional;
 public final class ManagerRules {
   private ManagerRules() {}
 
-  /** Returns the rule for a command to a node. */
   public static AdmissionRule of(SwarmView view, NodeId id, NodeCommand command, Quorum quorum) {
     return command instanceof UpdateNode update
             && !NodeRole.MANAGER.is(update.spec().role())

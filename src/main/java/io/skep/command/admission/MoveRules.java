@@ -11,14 +11,13 @@ import io.skep.state.SwarmView;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks that a volume on a node is part of one move at a time. */
+/** Checks that a local volume takes part in only one move between nodes at a time. */
 public final class MoveRules {
-  /** How many moves may be under way, including those that wait for a node to tidy up. */
+  /** The limit on active moves, including those that only wait for old copies to be renamed. */
   static final int MOST = 200;
 
   private MoveRules() {}
 
-  /** Returns the rule for a command to a move. */
   public static AdmissionRule of(MoveId id, MoveCommand command) {
     if (!(command instanceof MoveCommand.StartMove(MoveSpec spec))) {
       return AdmissionRule.NONE;

@@ -30,11 +30,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Checks that the names and subnets of networks are unique, and keeps networks that are in use. */
+/** Checks that network names and subnets are unique, and that no network in use is removed. */
 public final class NetworkRules {
   private NetworkRules() {}
 
-  /** Returns the rule for a command to a network. */
   public static AdmissionRule of(SwarmView view, NetworkId id, NetworkCommand command) {
     return switch (command) {
       case CreateNetwork create -> creation(id, create.spec());
@@ -65,7 +64,6 @@ public final class NetworkRules {
     return Objects.requireNonNullElse(spec.name(), "");
   }
 
-  /** Whether the swarm allocates a subnet for the network. */
   private static boolean isCut(NetworkSpec spec) {
     return !spec.predefined() && spec.spans();
   }
@@ -87,8 +85,8 @@ public final class NetworkRules {
   }
 
   /**
-   * Uses the messages of the Docker engine: Swarm's managers have none, and create a network that
-   * does not work.
+   * Checks the VXLAN ids and subnets. Uses the Docker engine's messages, because Docker Swarm's
+   * managers have none: they create a network that does not work.
    */
   private static Optional<Rejection> againstSubnets(
       SwarmView view, NetworkId id, NetworkSpec spec) {
@@ -172,8 +170,8 @@ public final class NetworkRules {
   }
 
   /**
-   * Whether a task keeps the network in use. Tasks of a removed service do not: they are about to
-   * stop. In Swarm they do, so that the removal of a stack can leave its networks behind.
+   * Whether a task keeps the network in use. Tasks of a removed service do not, because they are
+   * about to stop. In Docker Swarm they do, which can leave a removed stack's networks behind.
    */
   private static boolean runsIn(NetworkId id, Task task, SwarmView view) {
     List<NetworkAttachment> networks = task.spec().networks();

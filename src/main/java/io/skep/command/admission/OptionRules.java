@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that each {@link ContainerOption} in effect is valid, and was set with the rights that it
- * needs. Earlier releases let anybody store the labels, so none of theirs may pass into the format
- * that honours them.
+ * needs. Earlier releases let anybody store the option labels, so an upgrade to the storage format
+ * that honours them is refused while any service has one.
  */
 final class OptionRules {
   private OptionRules() {}
 
-  /** Checks a spec that takes effect, also an earlier one. */
+  /** Checks a spec that takes effect, including by rollback. */
   static Optional<Rejection> against(
       SwarmView view, ServiceId id, @Nullable Service before, ServiceSpec spec) {
     Map<ContainerOption, String> wanted = ContainerOption.of(spec.taskTemplate());
@@ -52,7 +52,7 @@ final class OptionRules {
         .map(Rejection.class::cast);
   }
 
-  /** A container that should be closed in, or use another's network, must have no other way. */
+  /** Refuses networks and ports for a container that is isolated or shares another's network. */
   private static Optional<SpecFault> secondNetwork(
       Map<ContainerOption, String> options, ServiceSpec spec) {
     return Optional.ofNullable(options.get(ContainerOption.NETWORK))

@@ -22,12 +22,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the names of secrets and configs are unique, and keeps those that services use. */
+/** Checks that names of secrets and configs are unique, and that none in use is removed. */
 public final class PayloadUseRules {
 
   private PayloadUseRules() {}
 
-  /** Returns the rule for a command to a secret. */
   public static AdmissionRule of(SecretId id, PayloadCommand command) {
     return rule(
         EntityKind.SECRET,
@@ -38,7 +37,6 @@ public final class PayloadUseRules {
             ReferenceRules.secrets(spec).stream().anyMatch(r -> id.value().equals(r.secretId())));
   }
 
-  /** Returns the rule for a command to a config. */
   public static AdmissionRule of(ConfigId id, PayloadCommand command) {
     return rule(
         EntityKind.CONFIG,

@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps images that are pinned by their IDs out of a swarm with an earlier format. Earlier releases
- * let anybody store such a name, so none of theirs may pass into the format in which it is sent.
+ * Refuses images that are pinned by ID, which nodes send to each other, in a storage format without
+ * that feature. Earlier releases let anybody store such an image name, so the upgrade to the format
+ * with the feature is refused while any service has one.
  */
 final class PinnedImageRules {
   private PinnedImageRules() {}
@@ -24,7 +25,7 @@ final class PinnedImageRules {
         .map(_ -> Feature.IMAGE_SENDING.refusal());
   }
 
-  /** Refuses to finish an upgrade by which services would get images of other nodes. */
+  /** Refuses to finish an upgrade by which services would gain access to other nodes' images. */
   static Optional<Rejection> againstFormat(SwarmView view, int format) {
     if (view.allows(Feature.IMAGE_SENDING) || !Feature.IMAGE_SENDING.isIn(format)) {
       return Optional.empty();

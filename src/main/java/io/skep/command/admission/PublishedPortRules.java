@@ -29,7 +29,7 @@ final class PublishedPortRules {
 
   private PublishedPortRules() {}
 
-  /** Refuses new limits on addresses as long as a node may not know them. */
+  /** Refuses new labels that bind ports to host addresses while a node may not support them. */
   static Optional<Rejection> tooNew(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     PublishLabels wanted = PublishLabels.of(spec.labels());
     return wanted.equals(PublishLabels.NONE)

@@ -3,7 +3,7 @@ package io.skep.command.admission;
 import io.skep.model.NodeId;
 import java.util.function.Predicate;
 
-/** Tells whether managers respond. Only the leader knows this; it is not part of any event. */
+/** Reports whether managers respond. Only the leader knows this; it is not part of any event. */
 @FunctionalInterface
 public interface Quorum {
   /** Whether a majority of the managers that match the predicate respond. */

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceRules {
   private ServiceRules() {}
 
-  /** Returns the rule for a command to a service. */
   public static AdmissionRule of(SwarmView view, ServiceId id, ServiceCommand command) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
     if (command instanceof ServiceCommand.PromoteCanaries promote && !promote.needless()) {
@@ -58,7 +57,7 @@ public final class ServiceRules {
             now -> rule.against(now).or(() -> CanaryRules.against(now, id, command, next)));
   }
 
-  /** Returns the command in the form whose events the format of the swarm allows. */
+  /** Wraps the command, if necessary, so that it writes only events of the swarm's format. */
   public static ServiceCommand inFormat(SwarmView view, ServiceCommand command) {
     return view.allows(Feature.AUTOMATIC_UPDATES) ? command : new Plain(command);
   }
@@ -117,7 +116,6 @@ public final class ServiceRules {
     return next(view.service(id).map(Versioned::value).orElse(null), command);
   }
 
-  /** The spec that takes effect with this command; null if it changes none. */
   private static @Nullable ServiceSpec next(@Nullable Service before, ServiceCommand command) {
     return switch (command) {
       case CreateService create -> AutomatedSpecs.bounded(create.spec());
@@ -173,7 +171,7 @@ public final class ServiceRules {
     for (NetworkAttachment each : Endpoints.networks(spec)) {
       NetworkId id = Endpoints.idOf(each.target(), view.shared());
       if (id == null) {
-        // The message of the Docker engine for a network that it does not find.
+        // The Docker engine's message for an unknown network.
         String words = "network " + target(each) + " not found";
         return Optional.of(new SpecFault(false, Rejection.Code.UNKNOWN, words));
       }

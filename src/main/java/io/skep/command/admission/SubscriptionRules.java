@@ -10,7 +10,6 @@ import java.util.Map;
 public final class SubscriptionRules {
   private SubscriptionRules() {}
 
-  /** Returns the rule for a command to a subscription. */
   public static AdmissionRule of(SubscriptionId id, SubscriptionCommand command) {
     if (!(command instanceof CreateSubscription create)) {
       return AdmissionRule.NONE;

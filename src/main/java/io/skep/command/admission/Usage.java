@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the objects of a swarm demand together, kept up to date command by command, so that a check
- * costs the same in a swarm of any size. Not thread-safe.
+ * The total demand of a swarm's objects on the managers' limits, such as memory and task count. It
+ * is updated per command, so that a check costs the same in a swarm of any size. Not thread-safe.
  */
 public final class Usage {
   private final Limits limits;
@@ -37,8 +37,8 @@ public final class Usage {
   }
 
   /**
-   * Reserves what a command would make an object demand, or refuses it. The reservation lasts until
-   * the object is measured again.
+   * Reserves the demand that an object would have after a command, or returns the exceeded limit.
+   * The reservation lasts until the object is measured again.
    */
   public Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
     String key = kind.persistenceId(id);

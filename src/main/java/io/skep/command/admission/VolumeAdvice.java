@@ -13,13 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns of mounts for which the tasks of a service would wait. They are accepted, as the volumes
- * may be created afterwards.
+ * Warns of cluster volume mounts that would keep a service's tasks pending. Such mounts are not
+ * refused, because the volumes may be created afterwards.
  */
 public final class VolumeAdvice {
   private VolumeAdvice() {}
 
-  /** Returns the warnings for a spec. */
   public static List<String> of(SwarmView view, ServiceSpec spec) {
     Volumes volumes = view.shared().volumes();
     List<String> warnings = new ArrayList<>();

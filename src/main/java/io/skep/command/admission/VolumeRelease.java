@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What comes of a user's wish to take a volume from nodes that cannot give it up. {@link
- * VolumeRules} then checks that no known task is cut off.
+ * The plan for a user's request to force a cluster volume off nodes that cannot confirm the
+ * unmount. {@link VolumeRules} then checks that no known task is cut off.
  */
 public sealed interface VolumeRelease {
   /** The attachments to end; not empty. */
   record Planned(List<Attachment> attachments) implements VolumeRelease {}
 
-  /** Why there are none. */
+  /** Why no attachment can be ended. */
   record Refused(String message) implements VolumeRelease {}
 
   /**
-   * Chooses the attachments.
+   * Chooses the attachments to end.
    *
-   * @param node a host name, an id or its start; empty for all nodes that are down or removed,
-   *     unless their hosts have joined again
-   * @param withoutDriver whether they are to count as detached, by the word of the user
+   * @param node a hostname, a node id or a prefix of one; empty for all nodes that are down or
+   *     removed, unless their hosts have rejoined
+   * @param withoutDriver whether the user declares them detached, so that the driver is not called
    */
   static VolumeRelease of(SwarmView view, Volume volume, String node, boolean withoutDriver) {
     if (volume.suspended()) {
@@ -35,7 +35,7 @@ public sealed interface VolumeRelease {
         named.stream()
             .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
             .toList();
-    // A host that has joined again has the name of its earlier self.
+    // Prefers down nodes, because a host that has rejoined has the same name as its old node.
     List<Attachment> meant =
         node.isEmpty()
             ? lost.stream().filter(each -> Volumes.speaker(view, volume, each).isEmpty()).toList()

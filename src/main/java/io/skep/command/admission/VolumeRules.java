@@ -23,11 +23,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the names and secrets of cluster volumes, and that a release cuts off no known task. */
+/**
+ * Checks the names and secrets of cluster volumes, and that forcing a volume off a node (a release)
+ * cuts off no known task.
+ */
 public final class VolumeRules {
   private VolumeRules() {}
 
-  /** Returns the rule for a command to a volume. */
   public static AdmissionRule of(VolumeId id, VolumeCommand command) {
     Map<String, String> self = Map.of(LockNames.object(EntityKind.VOLUME, id.value()), id.value());
     return switch (command) {
@@ -43,7 +45,7 @@ public final class VolumeRules {
     };
   }
 
-  /** Its data may be in use under the volume of this name that was removed by force. */
+  /** Refuses the deletion while a force-removed volume with the same data is still attached. */
   private static Optional<Rejection> againstDeletion(Volumes volumes, VolumeId id) {
     return volumes.twins(id).stream()
             .anyMatch(twin -> !volumes.get(twin).orElseThrow().attached().isEmpty())
@@ -60,7 +62,7 @@ public final class VolumeRules {
     return locks.all();
   }
 
-  /** Returns the spec with the ids of the secrets that it names. Swarm takes only ids. */
+  /** Returns the spec with secret names replaced by ids. Docker Swarm accepts only ids. */
   public static VolumeSpec resolved(SwarmView view, VolumeSpec spec) {
     ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
     return spec.with(
@@ -118,7 +120,10 @@ public final class VolumeRules {
     return Optional.empty();
   }
 
-  /** The steps of the driver change the version too, and must not make an update fail. */
+  /**
+   * Accepts any version since the last user change, because driver calls also raise the version and
+   * must not make an update fail.
+   */
   private static Optional<Rejection> outdated(SwarmView view, VolumeId id, long version) {
     Versioned<Volume> entry = view.shared().volumes().all().get(id);
     return entry != null && (version < entry.desiredIndex() || version > entry.index())
@@ -143,7 +148,7 @@ public final class VolumeRules {
                     volume.name(), attachment.host().hostname(), grant.name()));
   }
 
-  /** Refuses the removal of a secret that the driver of a volume gets. */
+  /** Refuses the removal of a secret that is passed to the driver of a volume. */
   static Optional<Rejection> needs(SwarmView view, String secret) {
     List<String> volumes =
         view.shared().volumes().all().values().stream()

@@ -1,6 +1,4 @@
-/**
- * Admission rules: the conditions that other objects of the swarm put on a command. Pure functions.
- */
+/** Admission rules: pure checks of a command against the other objects of the swarm. */
 @NullMarked
 package io.skep.command.admission;
 

@@ -51,9 +51,7 @@ public sealed interface DataEvent {
   record VolumeSeen(Target target, String id, CopyState state, boolean replaced)
       implements OfVolume {}
 
-  /**
-   * The node cannot find the volume's files; {@code movedTo} is the host that has them, or empty.
-   */
+  /** The node cannot find the volume's files; {@code movedTo} is their new host, or empty. */
   record VolumeLost(Target target, CopyState state, String movedTo) implements OfVolume {}
 
   /**

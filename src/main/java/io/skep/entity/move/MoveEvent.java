@@ -78,9 +78,7 @@ public sealed interface MoveEvent {
     }
   }
 
-  /**
-   * The swarm was restored. The nodes get no instructions, because they may be ahead of the backup.
-   */
+  /** The swarm was restored. Nodes get no instructions, since they may be ahead of the backup. */
   record MoveForgotten() implements MoveEvent {}
 
   /** The move was aborted: remaining parts stay where they are, and the node is not drained. */

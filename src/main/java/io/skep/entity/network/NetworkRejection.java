@@ -30,9 +30,7 @@ public sealed interface NetworkRejection extends Rejection {
     }
   }
 
-  /**
-   * A task is still attached to the network, although its service does not refer to it any more.
-   */
+  /** A task is still attached to the network, although its service no longer refers to it. */
   record InUseByTask(String id, String task) implements NetworkRejection {
     @Override
     public Code code() {

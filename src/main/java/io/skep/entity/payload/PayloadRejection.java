@@ -4,9 +4,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Rejection;
 import java.util.List;
 
-/**
- * Reasons why a command to a secret or a config is refused, besides those common to all objects.
- */
+/** The rejections that are specific to secrets and configs. */
 public sealed interface PayloadRejection extends Rejection {
   /** Only the labels can be changed. */
   record OnlyLabels() implements PayloadRejection {

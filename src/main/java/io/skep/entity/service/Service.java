@@ -185,6 +185,7 @@ public record Service(
     return revision == automation.startedRevision() && Schedule.isAsked(spec);
   }
 
+  /** Whether the rollback of a stack deployment restored the current spec. */
   private boolean isTakenBack() {
     return hasMessage(UpdateStatus.TAKEN_BACK);
   }

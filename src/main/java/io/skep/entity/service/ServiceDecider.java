@@ -44,9 +44,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The decider of a service. An update is refused if the spec has changed since the client read it.
- */
+/** The decider of a service. Refuses an update if the spec changed since the client read it. */
 public record ServiceDecider(String id) implements Decider<ServiceCommand, ServiceEvent, Service> {
   @Override
   public Decision<ServiceEvent> decide(@Nullable Service state, ServiceCommand command) {

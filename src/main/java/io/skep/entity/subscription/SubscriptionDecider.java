@@ -26,9 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The decider of an event subscription. The cursor, the last log index handled, never decreases.
- */
+/** The decider of an event subscription. Its cursor, a log index, never decreases. */
 public record SubscriptionDecider(String id)
     implements Decider<SubscriptionCommand, SubscriptionEvent, Subscription> {
   @Override

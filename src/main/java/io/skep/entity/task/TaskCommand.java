@@ -47,10 +47,7 @@ public sealed interface TaskCommand {
   /** Has the effect of a {@link ReportTaskStatus} for each of these in turn. */
   record ReportTaskStatuses(NodeId from, List<TaskStatus> statuses) implements TaskCommand {}
 
-  /**
-   * Sets a status that a manager has decided on, such as pending with a reason, rejected or
-   * orphaned.
-   */
+  /** Sets a status decided by a manager, such as pending with a reason, rejected or orphaned. */
   record SettleTaskStatus(TaskStatus status) implements TaskCommand {}
 
   /** Sets the desired state, which can only move forward. */
