@@ -5,14 +5,14 @@ import io.skep.protocol.Frame;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The leader's way to the agents of all nodes. */
+/** Connects the leader's dispatcher to the agents of all nodes. */
 public interface Agents {
-  /** This node is the leader and runs this dispatcher. */
+  /** Called when this node becomes the leader; agents must register with the dispatcher. */
   void lead(ActorRef<DispatcherMessage> dispatcher);
 
-  /** Tells all nodes which clocks are wrong. */
+  /** Sends all nodes the list of nodes whose clocks are skewed. */
   default void wrongClocks(List<Frame.Clock> clocks) {}
 
-  /** This node is no longer the leader. */
+  /** Called when this node stops being the leader. */
   default void follow() {}
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the addresses of the managers in the places of {@code skep.discovery}. */
+/** Publishes the managers' addresses to the backends set in {@code skep.discovery}. */
 final class Announcements {
   private static final Logger LOG = LoggerFactory.getLogger(Announcements.class);
 
@@ -23,12 +23,13 @@ final class Announcements {
     this.places = places;
   }
 
-  /** Writes to every place; blocks. Returns why some do not have the addresses. */
+  /** Writes to every backend; blocks. Returns the errors, or empty if there were none. */
   Optional<String> announce() {
     List<String> all = view.managers().values().stream().map(ManagerStatus::address).toList();
     List<String> troubles = new ArrayList<>();
     for (Discovery place : all.isEmpty() ? List.<Discovery>of() : places) {
       try {
+        // A restored swarm must not overwrite the addresses of the swarm that it came from.
         if (view.current().separatedAfter() > 0) {
           place.announceUnlessTaken(all);
         } else {

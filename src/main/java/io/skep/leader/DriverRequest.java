@@ -29,13 +29,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A call of a driver with all that it needs, taken from one view.
+ * One call to the driver of a cluster volume, with the volume and its decrypted secrets, all read
+ * from the same view. Mounts and unmounts run on a node; the other steps run on the leader.
  *
- * @param version the volume's last event in that view
+ * @param version the log index of the volume's last event in that view
  */
 public record DriverRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
 
-  /** The values of the volume's secrets, which must not be printed. */
+  /** The volume's secret values, never to be printed, and the IDs of unreadable secrets. */
   public record Secrets(Map<String, String> values, List<String> lost) {
     @Override
     public String toString() {
@@ -43,7 +44,6 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     }
   }
 
-  /** Prepares a call that is due in this view. */
   public static DriverRequest of(SwarmView view, VolumeCall call, Decrypter decrypter) {
     Versioned<Volume> entry =
         Objects.requireNonNull(view.shared().volumes().all().get(call.volume()));
@@ -80,7 +80,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
         given);
   }
 
-  /** Returns what to ask the node, for a mount or an unmount. The latter needs no secrets. */
+  /** Returns the mount or unmount request for the node. An unmount needs no secrets. */
   public AgentQuestion question() {
     List<TaskId> writers =
         attachment().grants().stream()
@@ -93,7 +93,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
             handle(Map.of()), version, call.tasks(), !writers.isEmpty(), node());
   }
 
-  /** Returns what the node's answer means; empty if it has not tried. */
+  /** Converts the node's answer to an event; empty if the node did not attempt the call. */
   public Optional<VolumeEvent> outcome(AgentAnswer answer) {
     if (!(answer instanceof AgentAnswer.VolumeWork(String error))) {
       return Optional.empty();
@@ -110,7 +110,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
             : new VolumeEvent.VolumeReturned(node(), call.tasks()));
   }
 
-  /** Makes a call on the leader, and returns what has come of it. Blocks until the deadline. */
+  /** Runs the call on the leader and returns the resulting event. Blocks up to the deadline. */
   public VolumeEvent control(VolumeDrivers drivers, long deadline) {
     try (VolumeDriver driver = drivers.open(volume.spec().driver(), deadline)) {
       if (!secrets.lost().isEmpty()) {

@@ -58,8 +58,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Every control loop of the swarm. Each keeps nothing that it cannot rebuild from the view, so it
- * may stop at any point: when it fails, or when the leader changes.
+ * Lists the leader's control loops ("duties"). A duty keeps no state that it cannot rebuild from
+ * the view of the swarm, so it may stop at any point: when it fails, or when the leader changes.
  */
 public final class Duties {
   private static final Duration CLOCKS = Duration.ofSeconds(3);
@@ -70,14 +70,14 @@ public final class Duties {
   private Duties() {}
 
   /**
-   * What duties need from the manager, besides the {@link Term}.
+   * The parts of this manager that duties need, besides the {@link Term}.
    *
-   * @param clocks has the clock readings of all nodes
-   * @param refusals counts repeated refusals
+   * @param clocks the clock readings of all nodes
+   * @param refusals counts commands that are rejected repeatedly
    * @param trail empty if the audit trail is off
-   * @param places where the managers' addresses are kept for other nodes
-   * @param output completes when the manager has opened its copy, which needs the view
-   * @param packetSizes creates the watch for lost large packets
+   * @param places the discovery backends to which the managers' addresses are published
+   * @param output the stored output of failed tasks; completes once that store is open
+   * @param packetSizes creates the check that detects lost large packets (MTU problems)
    */
   public record Manager(
       SwarmJournal journal,
@@ -95,12 +95,12 @@ public final class Duties {
       TransferProgress progress) {}
 
   /**
-   * What duties need from the daemon, which outlives its swarms.
+   * The parts of the daemon that duties need. They outlive the daemon's membership in a swarm.
    *
    * @param metrics counts each event, on the one manager that has written it
    * @param traces empty if no traces are sent
-   * @param leases those of one-off tasks, which the API renews
-   * @param drivers those of cluster volumes on this host
+   * @param leases the leases of one-off tasks, which the API renews
+   * @param drivers the cluster volume drivers on this host
    */
   public record Outside(
       ViewListener metrics,
@@ -110,7 +110,7 @@ public final class Duties {
       Leases leases,
       VolumeDrivers drivers,
       LoginCheck logins) {
-    /** For a manager without a daemon around it. */
+    /** No-op dependencies, for a manager that runs without a daemon. */
     public static final Outside NOTHING =
         new Outside(
             (view, events) -> {},
@@ -123,14 +123,14 @@ public final class Duties {
   }
 
   /**
-   * Where automation looks.
+   * The inputs of the autoscaler and the image tracker.
    *
-   * @param interval between two measurements of a service
+   * @param interval the time between two load measurements of a service
    */
   public record Sources(
       Function<LiveView, LoadSource> loads, Duration interval, DigestSource digests) {}
 
-  /** Returns all duties. Those that watch events come first, so that they miss none. */
+  /** Returns all duties. Event listeners come first, so that they miss no event. */
   public static List<Duty<?>> all(Term term, Manager manager, Outside outside) {
     List<Duty<?>> all = new ArrayList<>();
     all.add(Duty.listening("metrics", term.view(), outside.metrics()));
@@ -335,7 +335,7 @@ public final class Duties {
                 }));
   }
 
-  /** A delivery that fails starts again by itself, so that it disturbs no other. */
+  /** A failed webhook delivery restarts alone, so that it does not disturb the others. */
   private static Duty<?> webhooks(Term term, Manager manager) {
     Webhooks.Context context =
         new Webhooks.Context(

@@ -8,13 +8,13 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One control loop of the leader.
+ * One control loop of the leader, which runs as an actor for one Raft term.
  *
- * @param name its name in {@code skep health}
- * @param behavior is called at each start and restart
- * @param connection is called once in a term, before the leader accepts commands, with a reference
- *     that survives restarts
- * @param <M> the messages of its actor
+ * @param name the name shown by {@code skep health}
+ * @param behavior creates the actor's behavior at each start and restart
+ * @param connection called once per term, before the leader accepts commands, with an actor
+ *     reference that survives restarts
+ * @param <M> the actor's message type
  */
 public record Duty<M>(
     String name,
@@ -22,19 +22,19 @@ public record Duty<M>(
     Function<ActorRef<M>, Connection> connection) {
 
   /**
-   * Ties a duty to what is outside its actor.
+   * Hooks that connect the duty's actor to other components, and disconnect it.
    *
-   * @param open is run once the leader accepts commands
-   * @param close is run when the term ends
+   * @param open runs once the leader accepts commands
+   * @param close runs when the term ends
    */
   public record Connection(Runnable open, Runnable close) {}
 
-  /** A duty that nothing outside its actor refers to. */
+  /** Returns a duty whose actor no other component refers to. */
   static <M> Duty<M> of(String name, Function<DutyReport, Behavior<M>> behavior) {
     return new Duty<>(name, behavior, _ -> new Connection(() -> {}, () -> {}));
   }
 
-  /** A duty that is shown every event of the term. */
+  /** Returns a duty that passes every event of the term to the listener. */
   static Duty<Runnable> listening(String name, LiveView live, ViewListener listener) {
     return new Duty<>(
         name,

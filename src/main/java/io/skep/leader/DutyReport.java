@@ -8,12 +8,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what goes wrong with one duty in one term. Thread-safe. */
+/** Tracks the health of one control loop (duty) of the leader for one term. Thread-safe. */
 public final class DutyReport {
-  /** So many failures, each within {@link #QUIET} of the one before, make a duty failing. */
+  /** This many failures, each within {@link #QUIET} of the last, mark a duty as failing. */
   private static final int REPEATED = 3;
 
-  /** Longer than the longest back-off and the longest period of a duty together. */
+  /** Longer than the maximum restart backoff plus the longest interval of any duty. */
   private static final Duration QUIET = Duration.ofMinutes(1);
 
   private static final int LONGEST = 500;
@@ -31,7 +31,7 @@ public final class DutyReport {
     this.clock = clock;
   }
 
-  /** Records a failure, after which the work starts again. */
+  /** Records a failure, after which the duty's work is restarted. */
   synchronized void failed(Throwable why) {
     Instant now = clock.instant();
     inARow = isRecent(now) ? inARow + 1 : 1;
@@ -40,7 +40,7 @@ public final class DutyReport {
     failure = "last failed at " + now.truncatedTo(ChronoUnit.SECONDS) + ": " + line(why.toString());
   }
 
-  /** Records what the duty waits for; empty when it works again. */
+  /** Records what the duty is waiting for; empty when it can proceed again. */
   synchronized void waits(Optional<String> why) {
     awaited = why.map(DutyReport::line).orElse(null);
   }
@@ -58,7 +58,7 @@ public final class DutyReport {
     return Duration.between(failedAt, now).abs().compareTo(QUIET) < 0;
   }
 
-  /** The text may come from a registry or a user, and goes to terminals. */
+  /** Strips control characters and truncates, because untrusted text ends up in terminals. */
   private static String line(String text) {
     return PlainText.shortened(text.replaceAll("[\\p{Cc}\\p{Cf}]+", " "), LONGEST + 1);
   }

@@ -7,12 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a duty fares in the present term.
+ * The health of one control loop (duty) of the leader in the current term.
  *
- * @param state {@code running}; {@code waiting} for something outside the swarm; or {@code failing}
- *     again and again
- * @param failures how often it has failed and was restarted
- * @param detail what it waits for, or else its last failure; null if there is neither
+ * @param state {@code running}, {@code waiting} for something outside the swarm, or {@code failing}
+ *     repeatedly
+ * @param failures how often the duty has failed and been restarted
+ * @param detail what the duty is waiting for, or else its last failure; null if there is neither
  */
 public record DutyStatus(
     String name,
@@ -23,13 +23,12 @@ public record DutyStatus(
   static final String WAITING = "waiting";
   static final String FAILING = "failing";
 
-  /** Whether it cannot go on until something outside the swarm does. */
   @JsonIgnore
   public boolean isWaiting() {
     return state.equals(WAITING);
   }
 
-  /** Describes the duties that a restart does not mend; empty if there are none. */
+  /** Returns a warning about the duties that keep failing; empty if there are none. */
   public static Optional<String> trouble(List<DutyStatus> all) {
     return all.stream()
         .filter(duty -> duty.state.equals(FAILING))

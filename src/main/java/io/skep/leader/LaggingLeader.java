@@ -7,24 +7,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a manager that was just elected passes the leadership on. Raft elects any manager
- * that has the log, but one that is still reading it accepts no write until it is done.
- * Thread-safe.
+ * Decides whether a newly elected leader hands the leadership to another manager. Raft elects any
+ * manager that has the whole log, but a manager accepts no write until it has applied that log to
+ * its view. Thread-safe.
  */
 public final class LaggingLeader {
-  /** Reading so many events takes about as long as a change of the leader. */
+  /** Applying this many events takes about as long as a leadership transfer. */
   private static final long MOST_UNREAD = 50_000;
 
-  /** If all managers lag, one of them must keep the leadership. */
+  /** Limits the transfers, because one manager must keep the leadership even if all lag. */
   private static final int MOST_OFFERS = 2;
 
   private final Set<String> offered = new HashSet<>();
 
   /**
-   * Returns the manager that is to lead instead; empty if this one leads.
+   * Returns the ID of the manager that should lead instead; empty to keep the leadership.
    *
-   * @param unread how many events of its log this manager's view lacks
-   * @param successors the other managers that respond, the best first
+   * @param unread how many events of the log this manager has not applied yet
+   * @param successors the other managers that respond, best candidate first
    */
   public synchronized Optional<String> elected(long unread, List<Manager> successors) {
     if (unread <= MOST_UNREAD) {

@@ -17,14 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the leader's actors while this node is the leader: the entities and the {@link Duties}. The
- * actors of a new term start only after those of the previous one have stopped, so that all writes
- * carry the term in which they were decided.
+ * Runs the leader's actors while this node is the Raft leader: the event-sourced entities and the
+ * control loops ({@link Duties}). The actors of a new term start only after those of the previous
+ * term have stopped, so that all writes carry the term in which they were decided.
  */
 public final class Leader extends AbstractBehavior<Leader.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
 
-  /** The messages of this actor. */
   public sealed interface Message {}
 
   /** This node has become the leader. */
@@ -33,7 +32,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   /** This node is no longer the leader in this term. */
   public record StepDown(long term) implements Message {}
 
-  /** This node is stopping. Completes the promise when the leader's actors have stopped. */
+  /** This node is shutting down. The future completes when the leader's actors have stopped. */
   public record End(CompletableFuture<Void> ended) implements Message {}
 
   private record TryAgain() implements Message {}
@@ -78,8 +77,8 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
    *
    * @param services creates the behavior that runs during a term; it must register its {@link
    *     Commands} with {@code commands}
-   * @param writes of this node. A term starts only after the writes of the previous one are
-   *     visible, as the leader's actors would otherwise repeat the same decisions
+   * @param writes this node's writes. A term starts only after the writes of the previous term are
+   *     visible, because the leader's actors would otherwise repeat the same decisions
    */
   public static Behavior<Message> create(
       Function<Long, Behavior<Void>> services, LeaderCommands commands, Writes writes) {
@@ -125,10 +124,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
     return this;
   }
 
-  /**
-   * Waits for the results of earlier writes before it starts the actors. Between terms nothing
-   * writes, so no more can follow.
-   */
+  /** Waits for pending writes, then starts the actors. No new writes begin between terms. */
   private Behavior<Message> startTerm() {
     if (running == null && ledTerm > 0 && settlingTerm != ledTerm) {
       long term = ledTerm;

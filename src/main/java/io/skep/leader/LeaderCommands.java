@@ -35,11 +35,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes commands to the leader's entities on this node. They fail as unavailable while another
- * node is the leader.
+ * Passes commands to the entities on this node while it is the leader. Otherwise, commands fail as
+ * unavailable.
  */
 public final class LeaderCommands implements Commands {
-  /** Swarm's message when there is no leader. */
+  /** Docker Swarm's message when there is no leader. */
   private static final CommandResult NO_LEADER =
       new CommandResult.Unavailable(
           "The swarm does not have a leader. It's possible that too few managers are online. Make"

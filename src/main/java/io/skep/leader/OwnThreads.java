@@ -8,14 +8,14 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The actor of a duty whose work blocks all the time, and so runs on threads of its own. */
+/** Supervises a control loop (duty) of the leader that blocks and so has its own threads. */
 final class OwnThreads {
   private OwnThreads() {}
 
   /**
-   * Starts the work, and ends it when the actor stops or restarts.
+   * Returns an actor that starts the work, and stops the work when the actor stops or restarts.
    *
-   * @param start gets where to send a failure that has ended the work, and returns what ends it
+   * @param start takes a callback for fatal failures, starts the work, and returns a stop action
    */
   static Behavior<Throwable> of(Function<Consumer<Throwable>, Runnable> start) {
     return Behaviors.setup(
@@ -37,7 +37,7 @@ final class OwnThreads {
     return Behaviors.same();
   }
 
-  /** Returns another thread's failure in a form that a supervisor answers with a restart. */
+  /** Wraps another thread's failure, so that throwing it makes the supervisor restart. */
   static RuntimeException unchecked(Throwable failure) {
     Throwable why = Failures.unwrap(failure);
     return why instanceof RuntimeException same ? same : new IllegalStateException(why);

@@ -48,10 +48,9 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
 
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** The same while all is in line. Changes are told, so this is only a safeguard. */
+  /** The interval while nothing differs; only a safeguard, because changes trigger a check. */
   private static final Duration CALM = Duration.ofSeconds(15);
 
-  /** The messages of this actor. */
   sealed interface Message {}
 
   private record Look() implements Message {}
@@ -163,7 +162,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         .orElseGet(() -> view.nodes().isEmpty());
   }
 
-  /** Clears the node's status at once, or a quick promotion would show it as a reachable member. */
+  /** Removes the member and clears its status, which a quick re-promotion would show as stale. */
   private CompletionStage<?> remove(Manager member) {
     var log = LOG;
     log.info("removing manager {} from the Raft group", member.id());
@@ -198,7 +197,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     return all;
   }
 
-  /** The new status. A manager that is just being added has none until its address is recorded. */
+  /** Returns the new status; null for a non-member or a manager with no recorded status yet. */
   private static @Nullable ManagerStatus status(
       @Nullable ManagerStatus before, @Nullable Manager member) {
     if (before == null || member == null) {

@@ -14,9 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
-/** The actor of a duty that works in rounds, with a pause before each. */
+/** Runs a control loop (duty) of the leader in rounds, with a fixed delay before each. */
 final class Rounds {
-  /** The messages of this actor. */
   sealed interface Message {}
 
   private record Due() implements Message {}
@@ -25,16 +24,16 @@ final class Rounds {
 
   private Rounds() {}
 
-  /** Runs rounds that never block, within the actor. */
+  /** Runs each round inside the actor, so the round must not block. */
   static Behavior<Message> quick(Duration pause, Runnable round) {
     return on(Runnable::run, pause, ended -> round);
   }
 
   /**
-   * Runs each round on a new thread, which is not interrupted: that would close the files that it
-   * shares with others.
+   * Runs each round on a new thread. The thread is never interrupted, because an interrupt would
+   * close files that it shares with other threads.
    *
-   * @param work creates the round at each start; its argument tells when a long one must end
+   * @param work creates the round at each (re)start; its argument turns true when the actor stops
    */
   static Behavior<Message> blocking(
       Thread.Builder threads, Duration pause, Function<BooleanSupplier, Runnable> work) {

@@ -15,7 +15,10 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The duties of one term. Each is a child actor that restarts alone when it fails or stops. */
+/**
+ * The running control loops (duties) of the leader for one term. Each is a child actor that is
+ * restarted on its own when it fails or stops.
+ */
 public final class RunningDuties implements AutoCloseable {
   private static final SupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2);
@@ -52,12 +55,12 @@ public final class RunningDuties implements AutoCloseable {
         .apply(parent.spawn(Behaviors.supervise(reported).onFailure(RESTART), duty.name()));
   }
 
-  /** Called once the leader accepts commands. */
+  /** Connects the duties to other components. Called once the leader accepts commands. */
   public void open() {
     connections.forEach(each -> each.open().run());
   }
 
-  /** How each duty fares. May be called from any thread. */
+  /** Returns the health of each duty. May be called from any thread. */
   public List<DutyStatus> status() {
     return reports.stream().map(DutyReport::status).toList();
   }
@@ -67,11 +70,11 @@ public final class RunningDuties implements AutoCloseable {
     connections.reversed().forEach(each -> each.close().run());
   }
 
-  /** Reports failures on their way to the supervisor, and turns a stop into one. */
+  /** Records failures before the supervisor sees them, and treats a stop as a failure. */
   private static final class Reporting<M> extends BehaviorInterceptor<M, M> {
     private final DutyReport report;
 
-    @SuppressWarnings("unchecked") // every message is intercepted, those of timers too
+    @SuppressWarnings("unchecked") // intercepts every message, including those of timers
     Reporting(DutyReport report) {
       super((Class<M>) Object.class);
       this.report = report;

@@ -26,16 +26,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/** The actors of one term: first the entities, then the {@link Duties} that send them commands. */
+/**
+ * Starts the leader's actors for one Raft term: first the event-sourced entities, then the control
+ * loops ({@link Duties}) that send them commands.
+ */
 public final class TermActors {
   private TermActors() {}
 
-  /**
-   * What the actors need.
-   *
-   * @param decrypter decrypts what was encrypted with the swarm's cipher
-   * @param duties lists the duties of a term
-   */
+  /** The dependencies of the actors; {@code duties} lists the control loops for a term. */
   public record Dependencies(
       Settings settings,
       SwarmJournal journal,
@@ -54,10 +52,11 @@ public final class TermActors {
       Duration entityIdle, int maximumWaiting, Duration commandTimeout, Limits limits) {}
 
   /**
-   * Creates the behavior for one term. It stops if the entities do, as no duty works without them.
+   * Creates the behavior for one term. It stops if the entities stop, because no duty works without
+   * them.
    *
-   * @param accepted gets the commands of this term
-   * @param shown gets the duties when they start, and null when they stop
+   * @param accepted is pointed at the entities of this term
+   * @param shown receives the running duties when they start, and null when they stop
    */
   public static Behavior<Void> create(
       Dependencies dependencies,

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * The workers of one duty.
+ * Runs the work of one of the leader's control loops on virtual threads.
  *
- * @param failed gets the exceptions that end a thread
- * @param ended completes when the duty ends, which cancels the work that is still delayed
+ * @param failed receives the uncaught exceptions of the threads
+ * @param ended completes when the loop stops, which cancels delayed work that has not started
  */
 public record VirtualThreadWorkers(
     String name, Consumer<Throwable> failed, CompletableFuture<?> ended) implements Workers {

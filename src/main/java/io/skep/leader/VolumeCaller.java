@@ -31,15 +31,17 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the calls of a {@link VolumeLoop}, each on a thread of its own, and records their ends. */
+/**
+ * The leader's actor that calls the drivers of cluster volumes. {@link VolumeLoop} decides which
+ * calls are due; each runs on its own thread, and its outcome is stored as an event of the volume.
+ */
 final class VolumeCaller {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeCaller.class);
   private static final Principal PRINCIPAL = Principal.system("volumes");
 
-  /** A node that needs longer goes on, and says so when it is asked again. */
+  /** A node that takes longer keeps working, and reports the result when it is asked again. */
   private static final Duration ANSWER = Duration.ofSeconds(15);
 
-  /** The messages of this actor. */
   sealed interface Message {}
 
   private record Look() implements Message {}
@@ -67,7 +69,8 @@ final class VolumeCaller {
   /**
    * Creates the actor.
    *
-   * @param confirmation asks the other managers whether this one leads; empty if it does not
+   * @param confirmation confirms the leadership with the other managers; yields the length of the
+   *     log, or empty if this manager is not the leader
    */
   static Behavior<Message> create(
       Term term,
@@ -161,7 +164,7 @@ final class VolumeCaller {
         : VolumeLoop.Result.UNKNOWN;
   }
 
-  /** Whether this manager leads, and a view with all that is committed asks for the call. */
+  /** Whether this manager still leads, and the call is still due after all committed events. */
   private boolean isStillDue(VolumeCall call) {
     OptionalLong length = join(confirmation.get());
     return length.isPresent()

@@ -43,9 +43,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Has the nodes check their local volumes during one term, and records what {@link RecordUpdates}
- * makes of their answers. A node is asked at intervals, and at once after an event that concerns
- * its volumes. Thread-safe.
+ * Asks the nodes to check their local volumes during one leader term, and stores the events that
+ * {@link RecordUpdates} derives from the answers. A node is asked periodically, and immediately
+ * after an event that affects its volumes. Thread-safe.
  */
 final class VolumeWatch implements ViewListener {
   private static final Principal PRINCIPAL = Principal.system("volume-watch");
@@ -54,10 +54,10 @@ final class VolumeWatch implements ViewListener {
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
-  /** How often a node is asked each tick after an event, as a new volume soon gets its files. */
+  /** Checks at the fast interval after an event, because a new, empty volume soon gets files. */
   private static final int QUICK_CHECKS = 10;
 
-  /** The check of a node that has begun last; only the thread of {@link #run} replaces it. */
+  /** The latest check of a node; only the thread of {@link #run} replaces it. */
   private record Check(Thread thread, long startedAt, int quickLeft) {}
 
   private final Term term;
@@ -77,7 +77,7 @@ final class VolumeWatch implements ViewListener {
     this.thread = threads().unstarted(this::run);
   }
 
-  /** Starts the checks, and returns what ends them. */
+  /** Starts the checks, and returns an action that stops them. */
   static Runnable lead(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
     VolumeWatch watch = new VolumeWatch(term, agents, failed);
     var _ = term.view().listen(watch);
@@ -144,7 +144,7 @@ final class VolumeWatch implements ViewListener {
       SwarmView view = term.view().current();
       Map<NodeId, List<VolumeRecord>> records = RecordUpdates.byNode(view);
       checks.keySet().removeIf(node -> !RecordUpdates.canBeAsked(view, node));
-      // A node whose last record has gone is told so once.
+      // A node whose last volume record was deleted gets one more check, with an empty list.
       List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
       Map<NodeId, List<ExpectedVolume>> unrecorded =
           new ExpectedVolumes(new LocalData(view)).unrecorded();
@@ -195,7 +195,7 @@ final class VolumeWatch implements ViewListener {
     }
   }
 
-  /** A node that does not answer, and an event that is refused, are left to the next check. */
+  /** Checks one node. After a timeout or a rejected event, the next check tries again. */
   private void check(
       NodeId node, List<VolumeRecord> records, List<ExpectedVolume> expected, long index) {
     Optional<AgentAnswer> answer =

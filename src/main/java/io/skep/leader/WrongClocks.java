@@ -10,29 +10,24 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The nodes whose clocks are wrong, with the difference in whole seconds. Small variations do not
- * count as changes.
- */
+/** Tracks the nodes whose clocks are skewed, with each offset in whole seconds. */
 public final class WrongClocks {
   private static final Logger LOG = LoggerFactory.getLogger(WrongClocks.class);
 
-  /**
-   * Differences smaller than this are within the measuring error and are not reported as changes.
-   */
+  /** Smaller variations of an offset are measurement error and do not count as changes. */
   private static final long SAME_SECONDS = 2;
 
   private List<Frame.Clock> now = List.of();
 
-  /** The clocks found by the last call of {@link #changes}. */
+  /** Returns the skewed clocks found by the last call of {@link #changes}. */
   public List<Frame.Clock> now() {
     return now;
   }
 
   /**
-   * Updates the list and logs each clock that is newly wrong.
+   * Updates the list and logs each clock that is newly skewed.
    *
-   * @param apart how far each clock is ahead of the others
+   * @param apart how far each skewed clock is ahead of the others
    * @return whether the list has changed
    */
   public boolean changes(Map<NodeId, Duration> apart, DisplayNames displayNames) {
@@ -66,7 +61,6 @@ public final class WrongClocks {
                     && Math.abs(known.seconds() - clock.seconds()) < SAME_SECONDS);
   }
 
-  /** An error message with a remedy. */
   public static String words(Frame.Clock clock) {
     return "The clock of node "
         + clock.name()

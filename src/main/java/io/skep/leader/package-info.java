@@ -1,6 +1,6 @@
 /**
- * The swarm's singleton: runs on the manager that Raft has elected, and owns every control loop.
- * {@link io.skep.leader.Duties} lists them.
+ * The control loops ("duties") that run only on the manager that Raft has elected as leader. {@link
+ * io.skep.leader.Duties} lists them.
  */
 @NullMarked
 package io.skep.leader;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Carries out the steps of {@link MoveSteps}. Each move is a job. */
+/** Moves local volumes between nodes, with one {@link MoveWork} job per move in progress. */
 public final class DataMoves implements NodeWork<MoveId> {
   @Override
   public Feature feature() {
@@ -21,7 +21,7 @@ public final class DataMoves implements NodeWork<MoveId> {
     return view.shared().moves().underWay().keySet().stream();
   }
 
-  /** While a move's slots are down, it looks at the view after each event. */
+  /** Wakes a move on its own events, and on every event while it waits for tasks to stop. */
   @Override
   public Stream<MoveId> after(SwarmView view, List<LoggedEvent> events) {
     return view.shared().moves().underWay().entrySet().stream()

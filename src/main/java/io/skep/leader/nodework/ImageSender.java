@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Meets each {@link ImageNeed} that somebody waits for. */
+/**
+ * Copies images that no registry has from node to node. Each job serves one {@link ImageNeed}: a
+ * deployment, an update or tasks that are waiting for such an image.
+ */
 public final class ImageSender implements NodeWork<ImageNeed> {
   private static final Logger LOG = LoggerFactory.getLogger(ImageSender.class);
   private static final Duration FORECAST_TIMEOUT = Duration.ofSeconds(10);
@@ -48,7 +51,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
     return !job.isEnded() && need.cause(job.view()).isPresent();
   }
 
-  /** Runs one delivery for a need, and records its end. */
+  /** Runs one delivery of the image, and records the outcome. */
   static void meet(ImageNeed need, NodeJob job) {
     SwarmView view = job.view();
     long began = job.nanoTime();
@@ -67,7 +70,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                     .ifPresent(error -> conclude(sending, need, error, sending.meta(cause))));
   }
 
-  /** A need whose end was not recorded lasts, and is met again. */
+  /** Records the outcome. If that fails, the need stays open and the delivery runs again. */
   private static void conclude(ImageSending sending, ImageNeed need, String error, Meta meta) {
     NodeJob job = sending.job();
     Term term = job.term();

@@ -35,30 +35,30 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out an {@link ImageDelivery}. Its methods block. Thread-safe. */
+/**
+ * Gets images onto nodes, by a pull or by node-to-node transfers that an {@link ImageDelivery}
+ * plans. Pinned images (named by ID, in no registry) must be transferred. Blocks. Thread-safe.
+ */
 record ImageSending(NodeJob job, NodeQuestions nodes) {
   private static final Principal PRINCIPAL = Principal.system("image-sender");
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
-  /**
-   * A pull is asked for again after this time, as a restart of the node's daemon loses the
-   * question.
-   */
+  /** A pull request is repeated after this time, because a restarting daemon loses it. */
   private static final Duration PULL_TIMEOUT = Duration.ofMinutes(1);
 
   private static final int MAX_PULL_QUESTIONS = 60;
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
-   * Why a node lacks an image.
+   * Why a node does not have an image.
    *
-   * @param lasting whether the node has tried and failed; else a daemon may only be restarting
+   * @param lasting true if the node tried and failed; false if its daemon may only be restarting
    */
   record Lack(String why, boolean lasting) {}
 
-  /** Gives a node the image of a task that is to start there, from a registry or another node. */
+  /** Ensures that the node has the task's image; returns the failure, or empty on success. */
   Optional<Lack> ensure(NodeId node, ServiceId id, TaskSpec task, BooleanSupplier wanted) {
     Versioned<Service> service = job.view().service(id).orElse(null);
     String image = Optional.ofNullable(task.containerSpec()).map(ContainerSpec::image).orElse("");
@@ -70,7 +70,7 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
       ImageDelivery delivery =
           new ImageDelivery(pinned, List.of(node), ImageDelivery.Copies.ONE, List.of());
       String error = run(pinned, delivery, service.desiredIndex(), wanted).orElse(CALLED_OFF);
-      // A delivery passes over a node that is away.
+      // A delivery skips an unavailable node, so success does not prove that the image is there.
       return error.isEmpty() && has(node, pinned)
           ? Optional.empty()
           : Optional.of(new Lack(error.isEmpty() ? NO_ANSWER : error, false));
@@ -119,16 +119,16 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
     return new AgentAnswer.Pulled(true).equals(keep(node, image, "").answer());
   }
 
-  /** Has a node keep an image; with a failure, the tasks that wait for the image fail. */
+  /** Asks the node to retain the image if it has it. A failure text fails the waiting tasks. */
   Reply<AgentAnswer.Pulled> keep(NodeId node, PinnedImage image, String failure) {
     return nodes.ask(node, new AgentQuestion.KeepImage(image, failure), ANSWER);
   }
 
   /**
-   * Runs a delivery to its end.
+   * Runs a delivery until it finishes or is no longer needed.
    *
-   * @param cause the index of the event behind it
-   * @return its error, which is empty after a success; nothing if it is not wanted any more
+   * @param cause the log index of the event that caused the delivery
+   * @return the error text, "" on success, or an empty Optional if the delivery was cancelled
    */
   Optional<String> run(
       PinnedImage image, ImageDelivery delivery, long cause, BooleanSupplier wanted) {
@@ -166,7 +166,7 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
     return Optional.empty();
   }
 
-  /** If the image is on its way to the node for another need, waits for that instead. */
+  /** Transfers the image. If another job is sending it to the same node, waits for that first. */
   private Transfers.Outcome send(PinnedImage image, Way way, long cause, BooleanSupplier wanted) {
     Cargo cargo = new ImageCargo(image);
     TransferProgress.Line start = new TransferProgress.Line(way.from(), way.to(), cargo, 0, 0);
@@ -203,7 +203,7 @@ record ImageSending(NodeJob job, NodeQuestions nodes) {
     }
   }
 
-  /** A failure is in the trail already, as that of the deployment, the update or the task. */
+  /** Audits a successful transfer. Failures are audited with their deployment, update or task. */
   private void record(PinnedImage image, Way way, long bytes, Instant began, long cause) {
     List<String> details =
         List.of(

@@ -36,7 +36,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the nodes do the steps of one move, and records what has come of them. For one thread. */
+/**
+ * Executes one move of local volumes from one node to others. {@link MoveSteps} decides each step;
+ * this class sends it to the nodes and records the outcome. A move proceeds in parts: groups of
+ * volumes that move together. Not thread-safe.
+ */
 final class MoveWork {
   private static final Logger LOG = LoggerFactory.getLogger(MoveWork.class);
   private static final Principal PRINCIPAL = Principal.system("mover");
@@ -47,7 +51,7 @@ final class MoveWork {
   private final NodeJob job;
   private final MoveId id;
 
-  /** What is known of the phase with this event; a new leader begins it afresh. */
+  /** The log index of the move's last event. The fields below are reset when it changes. */
   private long version;
 
   private NodeQuestions nodes;
@@ -62,7 +66,7 @@ final class MoveWork {
     this.id = id;
   }
 
-  /** Returns when the move or the term has ended. */
+  /** Runs until the move ends or this node stops being the leader. */
   void run() {
     for (MoveSteps steps = now(); steps != null; steps = now()) {
       if (steps.entry().index() != version) {
@@ -80,7 +84,7 @@ final class MoveWork {
     recovered();
   }
 
-  /** Tries to set an old copy aside between other steps, and returns what follows a success. */
+  /** Tries to set aside a moved part's old copy; on success, returns the step that records it. */
   private Optional<MoveStep> tidied(MoveSteps steps) {
     return steps
         .tidying()
@@ -111,7 +115,7 @@ final class MoveWork {
     return job.isEnded() ? null : MoveSteps.of(job.view(), id).orElse(null);
   }
 
-  /** Returns the step that follows from the outcome; null if the view is to decide. */
+  /** Performs the step and returns the next; null if the next must be derived from the view. */
   private @Nullable MoveStep perform(MoveSteps steps, MoveStep step) {
     int part = steps.move().part();
     List<String> volumes = steps.move().present().volumes();
@@ -149,7 +153,7 @@ final class MoveWork {
     };
   }
 
-  /** Returns the volumes that the old node does not show to have files right now. */
+  /** Returns the volumes for which the source node does not confirm that it has files. */
   private List<String> unseen(MoveSteps steps) {
     List<String> volumes = steps.move().present().volumes();
     AgentAnswer.Surveyed source = survey(steps.move().spec().from().id(), volumes).answer();
@@ -160,12 +164,12 @@ final class MoveWork {
     return new Meta(term.clock().instant(), PRINCIPAL, Cause.event(version));
   }
 
-  /** A step whose end was not recorded is done again. */
+  /** Awaits the command. If it was not stored, returns a wait, after which the step is redone. */
   private @Nullable MoveStep sent(CompletionStage<CommandResult> command) {
     return job.join(command) instanceof CommandResult.Done ? null : new MoveStep.Wait("");
   }
 
-  /** Returns what follows if the new node cannot get the image of one of the tasks. */
+  /** Gets the tasks' images onto the target node; returns the failure step if one is missing. */
   private Optional<MoveStep> withoutImage(MoveSteps steps) {
     MoveSpec.Host to = steps.move().present().to();
     return steps.tasks().stream()
@@ -208,7 +212,7 @@ final class MoveWork {
         && !(steps.next() instanceof MoveStep.Tell);
   }
 
-  /** Makes sure that the tasks can run on the new node, before they stop on the old one. */
+  /** Checks that the tasks can run on the target node, before they stop on the source node. */
   private @Nullable MoveStep prepare(MoveSteps steps) {
     Part part = steps.move().present();
     Reply<AgentAnswer.Surveyed> source = survey(steps.move().spec().from().id(), part.volumes());
@@ -223,7 +227,7 @@ final class MoveWork {
     if (target.answer() == null) {
       return failure(steps, part.to().hostname() + ": " + target.error(), false);
     }
-    passes.clear(); // If it has to wait, much may change meanwhile.
+    passes.clear(); // If the move has to wait, the data may change, so copy again.
     return after.copied(source.answer().survey(), target.answer().survey());
   }
 
@@ -248,7 +252,7 @@ final class MoveWork {
   private MoveStep failure(MoveSteps steps, String why, boolean lasting) {
     Instant now = term.clock().instant();
     if (failingSince == null) {
-      // The time for which a node has been asked in vain counts too.
+      // Include the time for which a node has already left requests unanswered.
       Duration silence =
           Collections.max(
               List.of(

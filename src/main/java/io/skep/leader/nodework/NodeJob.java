@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** What a job of a {@link NodeWork} runs with, and all ways in which it may block. Thread-safe. */
+/**
+ * The context of one running job of a {@link NodeWork}. A job blocks only through this class, so
+ * that a simulation can control its time. Thread-safe.
+ */
 public final class NodeJob {
   private final NodeWorkDriver.Context context;
   private final Feature feature;
@@ -21,10 +24,10 @@ public final class NodeJob {
   private volatile CompletableFuture<Boolean> change = new CompletableFuture<>();
 
   /**
-   * Creates a job.
+   * Creates the context.
    *
-   * @param feature what a node must support to be asked
-   * @param ended whether the duty has ended
+   * @param feature the feature that a node must support to receive the job's requests
+   * @param ended whether the control loop that owns the job has stopped
    */
   public NodeJob(NodeWorkDriver.Context context, Feature feature, BooleanSupplier ended) {
     this.context = context;
@@ -44,12 +47,12 @@ public final class NodeJob {
     return context.progress();
   }
 
-  /** Returns a way to ask nodes, which knows nothing of their earlier silences. */
+  /** Returns a new client for requests to nodes, with no memory of unanswered requests. */
   public NodeQuestions questions() {
     return new NodeQuestions(this, context.agents(), feature);
   }
 
-  /** Whether the duty has ended, so that the job must return. */
+  /** Whether the owning control loop has stopped, in which case the job must return. */
   boolean isEnded() {
     return ended.getAsBoolean();
   }
@@ -62,9 +65,7 @@ public final class NodeJob {
     context.workers().await(new CompletableFuture<>(), time);
   }
 
-  /**
-   * Sleeps, but only until {@link NodeWork#after} names this job. The view must be read afterwards.
-   */
+  /** Waits until an event affects this job, or the timeout passes. Re-read the view afterwards. */
   void awaitChange(Duration timeout) {
     context.workers().await(change, timeout);
     change = new CompletableFuture<>();
@@ -78,13 +79,13 @@ public final class NodeJob {
     return change.isDone();
   }
 
-  /** Returns whether the future is done within this time. */
+  /** Waits for the future; returns whether it completed within the timeout. */
   boolean await(CompletableFuture<?> future, Duration timeout) {
     context.workers().await(future, timeout);
     return future.isDone();
   }
 
-  /** Waits for a result that is sure to come. */
+  /** Waits without a time limit, so the stage must be certain to complete. */
   <T> T join(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     while (!future.isDone()) {
@@ -93,7 +94,7 @@ public final class NodeJob {
     return future.join();
   }
 
-  /** Does the work for all items at the same time, and returns the results in their order. */
+  /** Applies the function to all items concurrently; returns the results in item order. */
   <K, V> Map<K, V> inParallel(List<K> items, Function<K, V> work) {
     Map<K, CompletableFuture<V>> begun = new LinkedHashMap<>();
     for (K item : items) {

@@ -17,31 +17,29 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks nodes for one piece of work, and has the rule for how long a node that gives no answer is
- * asked again. Thread-safe.
+ * Sends one job's requests to the agents of nodes, and decides for how long a node that does not
+ * answer is worth retrying. Thread-safe.
  */
 public final class NodeQuestions {
   static final String NO_ANSWER = "it does not answer";
   static final String CALLED_OFF = "it was called off";
   static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  /**
-   * For a node that is not ready or has no engine. No task starts there, so little depends on it.
-   */
+  /** For a node that is not ready or has no engine. Short, because no task starts there. */
   private static final Duration UNWELL_TIMEOUT = Duration.ofSeconds(8);
 
-  /** For a node that is not connected or refuses: enough to restart, or to find a new leader. */
+  /** For a node that is disconnected or refuses: enough for a restart or a leader change. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** For a node that takes questions and is slow to answer, as with a busy engine. */
+  /** For a node that accepts requests but is slow to answer, as with a busy engine. */
   private static final Duration SLOW_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * What has come of a question.
+   * The outcome of a request.
    *
-   * @param answer null if there is none of the question's type
-   * @param error why there is none
-   * @param isWorthRetrying whether there is none, and the node is still given time
+   * @param answer null if no answer of the expected type arrived
+   * @param error why there is no answer
+   * @param isWorthRetrying whether there is no answer and the node's retry timeout has not expired
    */
   record Reply<A>(@Nullable A answer, String error, boolean isWorthRetrying) {}
 
@@ -49,9 +47,7 @@ public final class NodeQuestions {
   private final AgentQuestions agents;
   private final Feature feature;
 
-  /**
-   * When the first of the questions was sent that a node has left unanswered since its last answer.
-   */
+  /** Per node, the nanoTime of the first unanswered request since the node's last answer. */
   private final Map<NodeId, Long> silentSince = new ConcurrentHashMap<>();
 
   NodeQuestions(NodeJob job, AgentQuestions agents, Feature feature) {
@@ -60,13 +56,13 @@ public final class NodeQuestions {
     this.feature = feature;
   }
 
-  /** Asks once, and waits for the reply. */
+  /** Sends the request once, and waits for the reply. */
   <A extends AgentAnswer> Reply<A> ask(
       NodeId node, AgentQuestion.Typed<A> question, Duration timeout) {
     return job.join(send(node, question, timeout));
   }
 
-  /** Asks once, and waits for the reply for as long as it is wanted. */
+  /** Sends the request once, and waits for the reply while {@code isNeeded} returns true. */
   <A extends AgentAnswer> Reply<A> ask(
       NodeId node, AgentQuestion.Typed<A> question, Duration timeout, BooleanSupplier wanted) {
     CompletableFuture<Reply<A>> reply = send(node, question, timeout);
@@ -78,7 +74,7 @@ public final class NodeQuestions {
     return job.join(reply);
   }
 
-  /** Asks once, without waiting. The result never fails. */
+  /** Sends the request once, without waiting. The future never completes exceptionally. */
   <A extends AgentAnswer> CompletableFuture<Reply<A>> send(
       NodeId id, AgentQuestion.Typed<A> question, Duration timeout) {
     if (node(id)
@@ -93,7 +89,7 @@ public final class NodeQuestions {
         .toCompletableFuture();
   }
 
-  /** Returns for how long a node has given no answer; zero if its last reply had one. */
+  /** Returns for how long the node has not answered; zero if it answered its last request. */
   Duration silence(NodeId node) {
     Long since = silentSince.get(node);
     return since == null ? Duration.ZERO : Duration.ofNanos(job.nanoTime() - since);

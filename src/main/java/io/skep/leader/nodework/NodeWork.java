@@ -7,24 +7,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One kind of the leader's work on nodes. It consists of jobs, each of which follows from the view,
- * so that a new leader goes on where the last one stopped.
+ * One kind of long-running work that the leader directs on nodes, such as moving volumes. It
+ * consists of jobs that are derived from the view, so that a new leader resumes them.
  *
- * @param <K> identifies a job
+ * @param <K> the key that identifies a job
  */
 public interface NodeWork<K> {
-  /** Returns what a node must support to be asked. */
+  /** Returns the feature that a node must support to receive this work's requests. */
   Feature feature();
 
-  /** Returns the jobs that may be due in this view. */
+  /** Returns the keys of all jobs that may have work to do in this view. */
   Stream<K> all(SwarmView view);
 
-  /** Returns the jobs that these events may have begun or changed. It must not block. */
+  /** Returns the keys of the jobs that the events may have started or changed. Must not block. */
   Stream<K> after(SwarmView view, List<LoggedEvent> events);
 
-  /**
-   * Does a job, and returns when it is not due or the duty has ended. It blocks only through the
-   * job.
-   */
+  /** Runs a job until it is done or stopped. May block only through {@code job}. */
   void run(K key, NodeJob job);
 }

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Drives a {@link NodeWork} during one term, and decides nothing. Each job has one thread for as
- * long as it is due. Thread-safe.
+ * Runs the jobs of a {@link NodeWork} during one leader term: starts a thread for each pending job,
+ * and wakes the job when events affect it. Thread-safe.
  */
 public final class NodeWorkDriver<K> implements ViewListener {
-  /** All jobs are looked for this often, as no event tells that somebody has removed an image. */
+  /** Rescanning is needed because no event reports that an image was removed from a node. */
   private static final Duration RESCAN_INTERVAL = Duration.ofMinutes(10);
 
-  /** What jobs work with. */
+  /** The dependencies that all jobs share. */
   public record Context(
       Term term, AgentQuestions agents, TransferProgress progress, Workers workers) {}
 
@@ -33,7 +33,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
     this.context = context;
   }
 
-  /** Starts the jobs that are due, and returns what ends the work. */
+  /** Starts the pending jobs, and returns an action that stops the work. */
   public static <K> Runnable lead(NodeWork<K> work, Context context) {
     NodeWorkDriver<K> driver = new NodeWorkDriver<>(work, context);
     var _ = context.term().view().listen(driver);
@@ -74,7 +74,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
     }
   }
 
-  /** A job runs again after a change that it has not waited for, as it may have missed that. */
+  /** Restarts the job if a change was signalled that the job may have missed. */
   private synchronized void finished(K key, NodeJob job) {
     running.remove(key);
     if (job.hasChange()) {

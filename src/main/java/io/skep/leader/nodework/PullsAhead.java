@@ -22,20 +22,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Has nodes pull the {@link NextImage} of an update before it is their turn. Nothing depends on the
- * result, as each task still pulls for itself. Thread-safe.
+ * Makes nodes pull the new image of a rolling update before their tasks are replaced. Nothing
+ * depends on the result, because each task still pulls its own image. Thread-safe.
  */
 public final class PullsAhead implements NodeWork<PullsAhead.Update> {
-  /** How many nodes pull for one service at a time, which spares the registry. */
+  /** Limits how many nodes pull for one service at a time, to spare the registry. */
   private static final int MAX_AT_ONCE = 16;
 
-  /** After this time the next nodes are asked; a slow pull goes on. */
+  /** After this time the next nodes are asked, while a slow pull continues. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
   /** The update of a service to a revision. */
   public record Update(ServiceId service, long revision) {}
 
-  /** The revision of each update under way whose job has been started. */
+  /** Per service, the revision of the running update for which a job has been started. */
   private final Map<ServiceId, Long> started = new ConcurrentHashMap<>();
 
   @Override
@@ -66,9 +66,7 @@ public final class PullsAhead implements NodeWork<PullsAhead.Update> {
         : Stream.of(new Update(id, service.revision()));
   }
 
-  /**
-   * Ends when all nodes have been asked, or when all that were asked together have failed to pull.
-   */
+  /** Returns when all nodes have been asked, or when every node of a batch failed to pull. */
   @Override
   public void run(Update update, NodeJob job) {
     NodeQuestions nodes = job.questions();

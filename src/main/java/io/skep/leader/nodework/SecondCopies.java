@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Has two nodes keep the pinned images of each service. It is one job that takes the images one by
- * one, as nobody waits for them.
+ * Keeps a copy of each pinned image (named by ID, in no registry) on two nodes. A single job
+ * handles the images one by one, because nothing waits for these copies.
  */
 public final class SecondCopies implements NodeWork<String> {
   private static final String JOB = "all";
 
-  /** Lets changes gather, and nodes find a new leader. */
+  /** Lets changes accumulate, and gives nodes time to connect to a new leader. */
   private static final Duration DELAY = Duration.ofSeconds(10);
 
   @Override
@@ -49,7 +49,7 @@ public final class SecondCopies implements NodeWork<String> {
   @Override
   public void run(String key, NodeJob job) {
     job.sleep(DELAY);
-    job.awaitChange(Duration.ZERO); // This run covers the changes so far.
+    job.awaitChange(Duration.ZERO); // Clears the signal: this run covers those changes.
     SwarmView view = job.view();
     Set<PinnedImage> seen = new HashSet<>();
     view.services().keySet().stream()

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes the calls of {@link TakeOverSteps}, and records their ends. Each container is a job. */
+/**
+ * Stops or restarts the containers of a Docker Compose project that a deployment takes over, as
+ * {@link TakeOverSteps} decides, and records the outcomes. Each container is one job.
+ */
 public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
   private static final Principal PRINCIPAL = Principal.system("deployer");
 
-  /** A node that needs longer goes on, and says so when it is asked again. */
+  /** A node that takes longer keeps working, and reports the result when it is asked again. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   /** A container that a deployment stops or starts. */
@@ -56,7 +59,7 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
         .map(_ -> new TakeOverSteps(Rollout.of(view, id, term.clock().instant(), term.limits())));
   }
 
-  /** A node is asked until the deployment gives up on it, as the project must not run twice. */
+  /** Retries until the deployment stops waiting for the node: the project must not run twice. */
   @Override
   public void run(Container container, NodeJob job) {
     while (!job.isEnded() && call(container.deployment(), container.step(), job)) {
@@ -64,7 +67,7 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
     }
   }
 
-  /** Makes the call that is due for a container; returns false if there is none. */
+  /** Sends the pending request for the container; returns false if none is pending. */
   private boolean call(DeploymentId id, ContainerStep container, NodeJob job) {
     TakeOverSteps steps = steps(job.view(), id).orElse(null);
     TakeOverSteps.Call call =
@@ -89,7 +92,7 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
         job.questions().ask(container.node(), order, ANSWER_TIMEOUT).answer();
     if (answer != null) {
       Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(steps.version()));
-      // A call whose end was not recorded is made again.
+      // If the outcome is not stored, the request is sent again.
       var _ =
           job.join(
               term.timed()

@@ -22,40 +22,38 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one node send an image or volumes to another, and watches both. Only for swarms of format 4.
- * Thread-safe.
+ * Makes one node send an image or volumes to another, relayed by a manager, and polls both nodes
+ * for progress. Needs storage format 4 or later. Thread-safe.
  */
 public record Transfers(NodeJob job, NodeQuestions nodes) {
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
-  /** For how many more answers a broken link waits for the other end to tell the reason. */
+  /** After a connection error, the other end gets this many polls to report the real cause. */
   private static final int EXPLAINING = 4;
 
   private static final int KEY = 32;
 
-  /** Follows a transfer. */
   @FunctionalInterface
   public interface Watcher {
-    /** Learns how far it is, about twice a second; returns whether it is still wanted. */
+    /** Receives the progress in bytes about twice a second; returns false to cancel. */
     boolean goesOn(long done, long total);
   }
 
   /**
-   * What has come of a transfer.
+   * The result of a transfer.
    *
    * @param sent how many bytes the sender has written
-   * @param error empty if it has succeeded
-   * @param failedOn the node whose carrier has failed; null if the way between the nodes has, or a
-   *     node was silent or busy, so that the same transfer may well succeed later
+   * @param error empty on success
+   * @param failedOn the node that failed to read or write the data; null if the connection failed
+   *     or a node was silent or busy, so that a retry may succeed
    */
   public record Outcome(long sent, String error, @Nullable NodeId failedOn) {
-    /** Whether the cargo has arrived. */
     public boolean succeeded() {
       return error.isEmpty();
     }
   }
 
-  /** Returns when the transfer has ended, or the watcher no longer wants it. */
+  /** Blocks until the transfer has ended or the listener cancels it. */
   public Outcome run(NodeId from, NodeId to, Cargo cargo, Watcher watcher) {
     String id = HexFormat.of().formatHex(random(16));
     String key = key();
@@ -85,7 +83,7 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
     if (unwanted.isEmpty()) {
       both.stream()
           .filter(End::isSilent)
-          .forEach(End::giveUp); // That explains the other end's error.
+          .forEach(End::giveUp); // A silent end is the likely cause of the other end's error.
     }
     boolean ended = both.stream().allMatch(end -> end.state.ended());
     both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(End::cancel);
@@ -97,7 +95,7 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
         .orElse(new Outcome(sent, ended ? "" : unwanted, null));
   }
 
-  /** An end that is a manager saves a hop; else any manager that answers will do. */
+  /** Picks the relay: an endpoint that is a manager saves a hop; else any reachable manager. */
   private String relay(NodeId from, NodeId to) {
     SwarmView now = job.view();
     List<String> ends = addresses(Stream.of(to, from).flatMap(id -> now.node(id).stream()));
@@ -125,14 +123,14 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
     return bytes;
   }
 
-  /** What is known of one of the nodes. It is read only between two questions. */
+  /** The state of the sender or the receiver. Read only while no request is in flight. */
   private final class End {
 
     private final NodeId node;
     private final AgentQuestion.Transfer order;
     private Transferred state = new Transferred(0, 0, 0, false, "", false);
 
-    /** Why its last question got no answer; empty if it got one. */
+    /** Why the last request got no answer; empty if it was answered. */
     private String silence = "";
 
     End(NodeId node, AgentQuestion.Transfer order) {

@@ -3,14 +3,14 @@ package io.skep.leader.nodework;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Threads and time: virtual threads in the daemon, and a virtual clock in the simulation. */
+/** Provides threads and time: real ones in the daemon, simulated ones in tests. */
 public interface Workers {
-  /** Runs work on a thread of its own, after a delay. */
+  /** Runs the work on its own thread, after the delay. */
   void start(Duration delay, Runnable work);
 
-  /** Blocks a thread of {@link #start} until the future is done, or the timeout has passed. */
+  /** Blocks a thread started by {@link #start} until the future completes or time runs out. */
   void await(CompletableFuture<?> future, Duration timeout);
 
-  /** Returns the time of a clock that does not jump, as {@link System#nanoTime} does. */
+  /** Returns the time of a monotonic clock, like {@link System#nanoTime}. */
   long nanoTime();
 }

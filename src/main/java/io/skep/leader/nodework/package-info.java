@@ -1,7 +1,8 @@
 /**
- * The leader's work on nodes: moving volumes, sending images, taking over containers, and pulling
- * images ahead. {@link io.skep.leader.nodework.NodeWorkDriver} drives all of it. Threads and time
- * come only from {@link io.skep.leader.nodework.Workers}, so that the simulation runs this code.
+ * Long-running work that the leader directs on nodes: moving volumes, sending images, taking over
+ * Compose containers, and pre-pulling images. {@link io.skep.leader.nodework.NodeWorkDriver} runs
+ * all of it. Threads and time come only from {@link io.skep.leader.nodework.Workers}, so that the
+ * simulation tests can run this code.
  */
 @NullMarked
 package io.skep.leader.nodework;

@@ -9,14 +9,14 @@ import io.skep.state.LiveView;
 import java.util.function.LongSupplier;
 
 /**
- * What every duty gets for one term of leadership.
+ * The context that every control loop of the leader gets for one Raft term.
  *
- * @param view this manager's view, which holds all events of earlier terms
- * @param commands have no timeout: if a command of the last plan were still in progress, the next
- *     plan would repeat it
- * @param timed the same commands, which are given up after {@code skep.command.timeout}
+ * @param view this manager's view of the swarm, which includes all events of earlier terms
+ * @param commands sends commands without a timeout, because a planner would repeat a command that
+ *     timed out but is still in progress
+ * @param timed the same, but commands time out after {@code skep.command.timeout}
  * @param committed the index of the last committed event
- * @param decrypter decrypts what was encrypted with the swarm's cipher
+ * @param decrypter decrypts data that was encrypted with the swarm's cipher
  */
 public record Term(
     long number,

@@ -1,4 +1,4 @@
-/** What the leader gives to all of its duties. */
+/** The per-term context that the leader passes to all of its control loops. */
 @NullMarked
 package io.skep.leader.term;
 
