@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one service's autoscaling or image tracking problem; logs each text once until cleared.
+ * Tracks the current problem with one service's autoscaling or image tracking. Each distinct text
+ * is logged once, until the problem is cleared.
  */
 final class Troubles {
   /** Keeps a text that differs each time from filling the log. */
@@ -30,9 +31,7 @@ final class Troubles {
     this.service = service;
   }
 
-  /**
-   * Returns why a command was refused; empty if it was accepted, or lost to a concurrent change.
-   */
+  /** Returns why a command was refused; empty if it was not, or lost to a concurrent change. */
   static Optional<String> of(CommandResult result) {
     return result instanceof CommandResult.Refused(var why)
             && !(why instanceof ObjectRejection.OutOfSequence)

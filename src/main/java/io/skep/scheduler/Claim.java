@@ -24,7 +24,7 @@ record Claim(
     @Nullable List<GenericResource> generic,
     List<HostModePort> ports,
     boolean active) {
-  /** Returns the claim of a task; empty if it has no node or has ended. */
+  /** Returns the claim of a task; empty if it has no node, or has ended and keeps no claim. */
   static Optional<Claim> of(Task task) {
     NodeId node = task.nodeId();
     if (node == null

@@ -26,9 +26,7 @@ import java.util.stream.Stream;
 final class GroupMembers {
   private GroupMembers() {}
 
-  /**
-   * Returns a mount's candidates, the best first. {@code taken} went to the task's other mounts.
-   */
+  /** Returns the volumes that a mount may get, the best first, except those already taken. */
   static List<VolumeId> of(VolumeUses uses, Task task, ClusterMount mount, Set<VolumeId> taken) {
     SwarmView view = uses.view();
     Volumes volumes = view.shared().volumes();

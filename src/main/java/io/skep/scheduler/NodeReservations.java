@@ -4,7 +4,7 @@ import io.skep.model.NodeId;
 import io.skep.state.SwarmView;
 import java.util.List;
 
-/** What all tasks on a node have reserved, as the scheduler counts it. */
+/** The total that all tasks on a node have reserved, as the scheduler counts it. */
 public record NodeReservations(int tasks, long nanoCpus, long memoryBytes) {
   public static NodeReservations of(SwarmView view, NodeId node) {
     List<Reservation> all =

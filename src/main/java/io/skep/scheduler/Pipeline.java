@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The filters for a group of tasks, in Swarm's order. */
+/** The filters that a node must pass to run a group of tasks, in Docker Swarm's order. */
 final class Pipeline {
   private final List<Filter> filters;
 
@@ -67,9 +67,7 @@ final class Pipeline {
         .map(filter -> filter.explain(node).replace(Filter.on("", 1), ""));
   }
 
-  /**
-   * Returns each filter's result for the node; omits the conditions filter if the node has none.
-   */
+  /** Returns each filter's result; omits the conditions filter if the node has no conditions. */
   List<Verdict.Check> checks(NodeInfo node) {
     return filters.stream()
         .filter(

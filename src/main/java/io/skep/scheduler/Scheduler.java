@@ -89,7 +89,8 @@ public final class Scheduler {
           pending.changed(new ServiceId(event.id()));
           slots.forget(new ServiceId(event.id()));
           if (!view.shared().volumes().all().isEmpty()) {
-            pending.roomMayHaveCome(); // Its slots may have released cluster volumes.
+            // The service's slots may have released their volumes of a volume group.
+            pending.roomMayHaveCome();
           }
         }
         case SWARM, VOLUME, MOVE, DATA -> pending.roomMayHaveCome();
@@ -109,7 +110,7 @@ public final class Scheduler {
     }
   }
 
-  /** Updates a task to its state in the view, and releases resources that were reserved for it. */
+  /** Updates a task from the view, and releases a reservation that the view does not confirm. */
   public void refresh(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     Task task = entry == null ? null : entry.value();

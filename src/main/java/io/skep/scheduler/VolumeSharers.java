@@ -76,9 +76,7 @@ public final class VolumeSharers {
     return warnings;
   }
 
-  /**
-   * Returns the hostname at which other services use the volume, if the spec excludes that node.
-   */
+  /** Returns the host on which other services use the volume, if the spec excludes that host. */
   private static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
     Volumes volumes = view.shared().volumes();
     Volume volume = volumes.get(id).orElseThrow();

@@ -43,7 +43,7 @@ final class Course implements TrialSwarm.Listener {
   private final Names names;
   private SwarmView last;
 
-  /** Starts with the tasks of a view. Records each service and node name in {@code names}. */
+  /** Starts with the tasks of a view. Adds each service and node name to {@code names}. */
   Course(SwarmView view, Instant start, Names names) {
     this.names = names;
     this.last = view;
