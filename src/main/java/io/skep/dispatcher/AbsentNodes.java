@@ -18,32 +18,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the hosts of nodes that send no heartbeats which of their tasks still run, and notices those
- * that have rebooted: their port of overlay networks is closed. Not thread-safe.
+ * Probes the hosts of nodes that send no heartbeats, to learn which of their tasks still run and
+ * whether the host has rebooted. A closed overlay (VXLAN) port indicates a reboot. Not thread-safe.
  */
 final class AbsentNodes implements AutoCloseable {
   private final TaskProber prober;
 
-  /** Nodes that are asked once while their daemon runs, to learn whether the port seems closed. */
+  /** Live nodes that are probed once, to learn how their port normally replies. */
   private final Set<NodeId> trying = new HashSet<>();
 
   private final Set<NodeId> open = new HashSet<>();
 
-  /** Those where it does, as behind NAT. A closed port says nothing about them. */
+  /** Nodes whose port seems closed even when healthy, as behind NAT, so it proves no reboot. */
   private final Set<NodeId> alwaysClosed = new HashSet<>();
 
   AbsentNodes(TaskProber prober) {
     this.prober = prober;
   }
 
-  /** A node has applied its network settings. */
+  /** Called when a node has applied its network settings; schedules its baseline probe. */
   void applied(SwarmView view, NodeId node) {
     if (!open.contains(node) && carriesOverlays(view, node)) {
       trying.add(node);
     }
   }
 
-  /** Asks these nodes, and returns the findings that have arrived, by task. */
+  /** Probes the silent nodes, and returns the findings that have arrived, by task ID. */
   Map<String, Finding> ask(SwarmView view, Set<NodeId> silent) {
     trying.removeAll(silent);
     Set<String> nodes = new HashSet<>();
@@ -61,7 +61,7 @@ final class AbsentNodes implements AutoCloseable {
     return findings;
   }
 
-  /** Whether the host has lost the networks that its tasks were in. */
+  /** Whether the host has lost the overlay networks of its tasks, as after a reboot. */
   boolean hasRebooted(SwarmView view, NodeId node) {
     return prober.reply(node.value()) == Reply.CLOSED
         && !alwaysClosed.contains(node)

@@ -30,18 +30,22 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of connected agents, and what was sent in each. Not thread-safe; owned by one actor.
+ * Tracks the sessions of connected agents, and sends each the changes to its task assignments and
+ * to the overlay networks. Not thread-safe; owned by the dispatcher actor.
  */
 final class AgentSessions {
   private static final class Session {
     final ActorRef<AgentMessage> agent;
+
+    /** For each task that was sent, the log index of the event behind its assignment. */
     final Map<TaskId, Long> told = new HashMap<>();
+
     long generation;
 
-    /** The version of the networks that was sent last. */
+    /** The last network version that was sent. */
     long sent;
 
-    /** The version of the networks that its node's kernel is in line with. */
+    /** The last network version that the node has applied to its kernel. */
     long applied;
 
     Session(ActorRef<AgentMessage> agent) {
@@ -54,7 +58,7 @@ final class AgentSessions {
     }
   }
 
-  /** The changes for one node. */
+  /** The assignment changes for one node. */
   private static final class Delta {
     final Map<TaskId, AssignedTask> tasks = new LinkedHashMap<>();
     final Set<TaskId> dropped = new LinkedHashSet<>();
@@ -63,7 +67,7 @@ final class AgentSessions {
   private final long term;
   private final int small;
 
-  /** Of the views seen so far; null before the first. */
+  /** The log position of the latest view; null before the first view. */
   private @Nullable LogPosition position;
 
   private final Assignment assignment;
@@ -71,17 +75,17 @@ final class AgentSessions {
   private final Map<NodeId, Long> generations = new HashMap<>();
   private final DrainedTasks draining;
 
-  /** What the sessions were told of the networks; null while they are told nothing. */
+  /** The network state that was sent to the nodes; null while they need none. */
   private @Nullable NetworkScopes scopes;
 
-  /** Gets all assignments before they are sent. */
+  /** Adds the values from secret drivers to assignments before they are sent. */
   private UnaryOperator<List<AssignedTask>> supply = UnaryOperator.identity();
 
   AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes) {
     this(term, assignment, nodes, NetworkScopes.SMALL);
   }
 
-  /** The same with another size up to which each node gets all others. */
+  /** Creates sessions with a custom node count up to which each node learns of all nodes. */
   AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes, int small) {
     this.draining = new DrainedTasks(nodes.silent());
     this.small = small;
@@ -90,9 +94,9 @@ final class AgentSessions {
   }
 
   /**
-   * Opens a session, which replaces the previous one of the node, and sends all assignments.
+   * Opens a session, which replaces the node's previous one, and sends all assignments.
    *
-   * @param lacking tasks that need their secrets and configs although they have a container
+   * @param lacking tasks that need their secrets and configs again although they have a container
    */
   void open(NodeId node, ActorRef<AgentMessage> agent, SwarmView view, List<TaskId> lacking) {
     see(view);
@@ -101,13 +105,13 @@ final class AgentSessions {
     Session last = sessions.put(node, session);
     NetworkScopes known = scopes(view);
     if (last != null && last.agent.equals(agent)) {
-      // The agent only asks for its tasks again.
+      // The same agent is only asking for its tasks again.
       session.sent = last.sent;
       session.applied = last.applied;
     } else if (known != null) {
       session.tell(known.all(node.value()));
     } else if (!view.shared().addresses().isUnused()) {
-      // It may have been away when the last network or published port was removed.
+      // The node may have been offline when the last network or published port was removed.
       session.tell(NetworkFeed.nothing(view, node));
     }
     List<AssignedTask> tasks = assignment.all(view, node, lacking);
@@ -124,7 +128,6 @@ final class AgentSessions {
             view.index());
   }
 
-  /** Has all further assignments completed by {@link DriverSecrets}. */
   void supplyBy(UnaryOperator<List<AssignedTask>> drivers) {
     supply = drivers;
   }
@@ -144,12 +147,10 @@ final class AgentSessions {
     return session != null && session.agent.equals(agent) && sessions.remove(node) != null;
   }
 
-  /** Closes the session of the node, if there is one. */
   void close(NodeId node) {
     sessions.remove(node);
   }
 
-  /** Whether the current session of the node belongs to this agent. */
   boolean isWith(NodeId node, ActorRef<AgentMessage> agent) {
     Session session = sessions.get(node);
     return session != null && session.agent.equals(agent);
@@ -160,8 +161,8 @@ final class AgentSessions {
   }
 
   /**
-   * Sends the agents what these events changed for them. Leaves out task statuses, which agents
-   * report themselves.
+   * Sends the agents what the events changed for them. Skips task status changes, because agents
+   * report those themselves.
    */
   void follow(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
     see(before);
@@ -188,7 +189,7 @@ final class AgentSessions {
     tell(deltas);
   }
 
-  /** Returns the scopes for the view that was followed last; null if nodes need none. */
+  /** Returns the network state, built from the view on first use; null if nodes need none. */
   private @Nullable NetworkScopes scopes(SwarmView view) {
     if (scopes == null && NetworkFeed.isNeeded(view)) {
       scopes = NetworkScopes.of(NetworkFeed.all(view), small);
@@ -196,7 +197,7 @@ final class AgentSessions {
     return scopes;
   }
 
-  /** The nodes that could send connections to a task. */
+  /** Returns the nodes that could send connections to the task. */
   private static List<NodeId> senders(@Nullable NetworkScopes known, SwarmView view, TaskId task) {
     return known == null
         ? List.copyOf(view.nodes().keySet())
@@ -207,7 +208,7 @@ final class AgentSessions {
     return () -> nodes.stream().map(NodeId::value);
   }
 
-  /** The node's kernel is in line with this version of the networks. */
+  /** Records that the node has applied this network version to its kernel. */
   void applied(NodeId node, ActorRef<AgentMessage> agent, long version) {
     Session session = sessions.get(node);
     if (session != null && session.agent.equals(agent)) {
@@ -215,7 +216,7 @@ final class AgentSessions {
     }
   }
 
-  /** Tells nodes to stop their tasks that get no new connections any more. */
+  /** Sends the stop orders that were held back until the tasks got no new connections. */
   void releaseDrained(SwarmView view, Instant now) {
     if (draining.isEmpty()) {
       return;
@@ -227,7 +228,7 @@ final class AgentSessions {
     tell(deltas);
   }
 
-  /** A ready node without a session may still send connections anywhere. */
+  /** Whether the node applied the version. A ready node without a session counts as not yet. */
   private boolean hasApplied(SwarmView view, NodeId node, long version) {
     Session session = sessions.get(node);
     return view.node(node).filter(each -> each.value().isReady()).isEmpty()
@@ -249,7 +250,7 @@ final class AgentSessions {
         });
   }
 
-  /** Sends changes of the networks, before the tasks that depend on them. */
+  /** Sends network changes; they must precede the tasks that depend on them. */
   private void tellNetworks(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     NetworkScopes was = scopes;
     if (was == null) {
@@ -273,8 +274,8 @@ final class AgentSessions {
   }
 
   /**
-   * Sends the tasks that still refer to a removed network again, without it: their nodes keep the
-   * network as long as an assigned task needs it.
+   * Resends the tasks that still refer to a removed network, without that network, because a node
+   * keeps a network for as long as an assigned task needs it.
    */
   private void withoutNetwork(SwarmView view, String network, Map<NodeId, Delta> deltas) {
     for (NodeId node : sessions.keySet()) {

@@ -46,8 +46,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what a node needs to run a task besides the task itself: the node's own description for
- * templates, secrets, configs and networks.
+ * Collects what a node needs to run a task besides the task itself: the node's description (for
+ * templates), secrets, configs, networks, and the local volumes that the task expects there.
  */
 final class AssignedDependencies {
   private final Decrypter decrypter;
@@ -104,7 +104,7 @@ final class AssignedDependencies {
         .orElse(null);
   }
 
-  /** Returns the homes of the data that the task is meant to find on its node. */
+  /** Returns the recorded locations ("homes") of the task's local data that are on this node. */
   private static List<SlotData.Home> homes(SwarmView view, Task task, NodeId id, Node node) {
     SlotData data = view.shared().homes().of(OneOff.ownerName(task.serviceName())).get(task.slot());
     if (data == null || !task.lacksContainer()) {
@@ -116,7 +116,7 @@ final class AssignedDependencies {
         .toList();
   }
 
-  /** Returns the tasks that have not started, and that an event may have let through their gate. */
+  /** Returns the unstarted tasks to resend, because the event may change their volume checks. */
   static List<TaskId> outdated(SwarmView before, SwarmView after, LoggedEvent event) {
     Stream<VolumeRecord> records =
         switch (event.recorded().event()) {
@@ -167,8 +167,8 @@ final class AssignedDependencies {
   }
 
   /**
-   * Whether the node still needs the payloads. A container gets its files when it is created, and a
-   * task that should stop needs none.
+   * Whether the node still needs the task's secrets and configs. A container gets those files when
+   * it is created, and a task that should stop needs none.
    */
   private static boolean needsPayloads(Task task) {
     return task.lacksContainer() && task.isWanted();

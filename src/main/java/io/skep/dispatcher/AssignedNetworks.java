@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks of a task, by how its node gets them.
+ * The networks of a task, grouped by how the task's node provides them.
  *
- * @param own networks that the engine has by itself, under its names for them, and unknown ones
- * @param made networks that the node creates itself
- * @param notCarried names of the networks that span the swarm
- * @param overlays the attachments to networks that span the swarm. Tasks of early versions have no
+ * @param own the engine's predefined networks, under the engine's names, and unknown networks
+ * @param made networks with a local driver, which the node creates itself
+ * @param notCarried the names of the overlay networks
+ * @param overlays the attachments to overlay networks. Tasks created by early releases have no
  *     address in them, and run without them
  */
 record AssignedNetworks(
@@ -67,15 +67,11 @@ record AssignedNetworks(
     }
   }
 
-  /** Whether the task refers to this network. */
   static boolean isIn(SwarmView view, Task task, String network) {
     return wanted(view, task).stream().anyMatch(each -> network.equals(each.target()));
   }
 
-  /**
-   * The networks of the task; before API 1.25 clients set them in the service spec, not in the task
-   * spec.
-   */
+  /** Returns the task's networks. Before API 1.25, clients set them in the service spec. */
   private static List<NetworkAttachment> wanted(SwarmView view, Task task) {
     List<NetworkAttachment> ofTask = task.spec().networks();
     if (ofTask != null && !ofTask.isEmpty()) {
@@ -85,7 +81,7 @@ record AssignedNetworks(
     return service == null ? List.of() : Endpoints.networks(service.spec());
   }
 
-  /** Returns the spec with only those networks that the engine has by itself. */
+  /** Returns the spec with only the {@code engineNetworks}. */
   TaskSpec local(TaskSpec spec) {
     return spec.withNetworks(own.isEmpty() ? null : own);
   }

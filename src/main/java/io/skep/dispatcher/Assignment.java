@@ -35,31 +35,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the task assignments that are sent to a node. They include ended tasks, as the agent
+ * Builds the task assignments that are sent to a node. They include ended tasks, because the agent
  * keeps their containers until the tasks are removed.
  */
 final class Assignment {
-  /** How many of a task's ports in the routing mesh its node is told, for each protocol. */
+  /** How many of a task's routing mesh ports are sent to its node, per protocol. */
   private static final int MESH_PORTS = 64;
 
   private final Decrypter decrypter;
   private final AssignedDependencies surroundings;
 
-  /**
-   * Creates assignments.
-   *
-   * @param decrypter decrypts registry credentials, secrets and configs
-   */
   Assignment(Decrypter decrypter) {
     this.decrypter = decrypter;
     this.surroundings = new AssignedDependencies(decrypter);
   }
 
-  /**
-   * Returns all assignments of the node.
-   *
-   * @param lacking tasks that get their secrets and configs in any case
-   */
+  /** Returns the node's assignments; those in {@code needPayloads} always include secrets. */
   List<AssignedTask> all(SwarmView view, NodeId node, List<TaskId> lacking) {
     Set<TaskId> without = Set.copyOf(lacking);
     List<AssignedTask> tasks = new ArrayList<>();
@@ -74,7 +65,7 @@ final class Assignment {
     return of(view, id, false);
   }
 
-  /** The same; a task that is {@code lacking} gets its secrets and configs in any case. */
+  /** Like {@link #of(SwarmView, TaskId)}, but can force secrets and configs to be included. */
   Optional<AssignedTask> of(SwarmView view, TaskId id, boolean lacking) {
     Versioned<Task> entry = view.tasks().get(id);
     if (entry == null) {
@@ -106,19 +97,16 @@ final class Assignment {
             surroundings.of(view, task, node, networks, lacking)));
   }
 
-  /**
-   * Returns the node that the task is assigned to; empty if there is none yet, or if the task was
-   * removed.
-   */
+  /** Returns the task's node; empty if the task has none yet, or was removed. */
   static Optional<NodeId> node(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     return entry == null ? Optional.empty() : Optional.ofNullable(nodeOf(entry.value()));
   }
 
   /**
-   * Leaves out most ports of a long range in the routing mesh, as twenty tasks with 10,000 would
-   * not fit a frame. The node learns them once, with the service. For a task, it only needs to know
-   * that there are any, and on which ones to expect a server.
+   * Truncates the list of routing mesh ports, because twenty tasks with 10,000 ports each would not
+   * fit into a frame. The node gets the full list once, with the service. For a task, it only needs
+   * to know that there are such ports, and some on which to expect a server.
    */
   static @Nullable EndpointSpec shortened(@Nullable EndpointSpec endpoint) {
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
@@ -141,8 +129,8 @@ final class Assignment {
   }
 
   /**
-   * The credentials for the image that the task runs, which may be that of the previous spec; that
-   * gets the same as after a rollback. An ended task needs none.
+   * Returns the registry credentials for the task's image; null for an ended task. A task that runs
+   * the previous spec's image gets the credentials that a rollback would use.
    */
   private @Nullable RegistryAuth registryAuth(SwarmView view, Task task) {
     Service service =

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events that the dispatcher has not followed yet. While it is busy or rests they add
- * up, so that a node gets one message for all of them. Thread-safe.
+ * Buffers the events that the dispatcher has not processed yet. Events accumulate while the
+ * dispatcher is busy or waiting, so that a node gets one message for all of them. Thread-safe.
  */
 final class Backlog implements ViewListener {
-  /** The most events that wait without a call, if no node needs to know of them. */
+  /** How many events that concern no node may accumulate before the dispatcher is woken. */
   private static final int MOST_QUIET = 512;
 
   private final Runnable call;
@@ -30,7 +30,7 @@ final class Backlog implements ViewListener {
   /**
    * Creates an empty backlog.
    *
-   * @param call is run when there is something to take, and then not again until {@link #take}
+   * @param call runs when there are events to take, and then not again until {@link #take}
    */
   Backlog(Runnable call) {
     this.call = call;
@@ -57,7 +57,7 @@ final class Backlog implements ViewListener {
     return event.kind() == EntityKind.SERVICE && view.tasksOf(new ServiceId(event.id())).isEmpty();
   }
 
-  /** Returns all that has been collected, if anything. */
+  /** Removes and returns all buffered events; empty if there are none. */
   synchronized Optional<Part> take() {
     Optional<Part> all = Optional.ofNullable(view).map(last -> new Part(last, events));
     events = new ArrayList<>();

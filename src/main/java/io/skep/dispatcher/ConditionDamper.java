@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides when the conditions that a node reports become an event. A condition begins when it has
- * been reported for three seconds. It ends, or gets another message, after five; that time grows
- * for a node whose conditions keep changing, as the hold time of one that keeps failing does. All
- * times are nanoseconds of a monotonic clock. Not thread-safe.
+ * Debounces the conditions (faults such as a full disk) that nodes report, before they are stored
+ * as events. A condition is stored after it has been reported for three seconds. It is cleared or
+ * changed after five; that delay grows for a node whose conditions keep changing. Times are
+ * nanoseconds of a monotonic clock. Not thread-safe.
  */
 final class ConditionDamper {
   private static final Duration BEGIN = Duration.ofSeconds(3);
   private static final Duration END = Duration.ofSeconds(5);
 
-  /** How long a condition lasts after the leader has last seen it. */
+  /** How long a condition that the leader observed itself lasts after the last observation. */
   private static final Duration OBSERVED = Duration.ofSeconds(30);
 
   private static final Comparator<NodeCondition> MOST_SERIOUS_FIRST =
@@ -32,10 +32,10 @@ final class ConditionDamper {
               (NodeCondition each) -> each.knownType().map(Enum::ordinal).orElse(Integer.MAX_VALUE))
           .thenComparing(NodeCondition::type);
 
-  /** A difference between what is recorded and what is reported. */
+  /** A difference between the stored and the reported conditions. */
   private record Change(String type, boolean isReported) {}
 
-  /** Since when each difference has been there without a break. */
+  /** Per node, since when each difference has persisted without a break. */
   private final Map<NodeId, Map<Change, Long>> pending = new HashMap<>();
 
   private record Observation(NodeCondition condition, long at) {}
@@ -43,14 +43,17 @@ final class ConditionDamper {
   private final Map<NodeId, Observation> observations = new HashMap<>();
   private final FailureDetectorSettings settings;
 
-  /** How often each type has begun or changed; unknown types count as one. */
+  /** How often each type was set or changed recently; all unknown types share one counter. */
   private final Map<Optional<NodeCondition.Type>, RecentFalls> recent = new HashMap<>();
 
   ConditionDamper(FailureDetectorSettings settings) {
     this.settings = settings;
   }
 
-  /** Adds a condition to the node's next reports. With several copies of it, the first is named. */
+  /**
+   * Adds a condition that the leader has observed to the node's next reports. If several hosts
+   * claim the node's identity, the condition keeps naming the first.
+   */
   void observe(NodeId id, NodeCondition condition, long now) {
     observations.merge(
         id,
@@ -58,7 +61,7 @@ final class ConditionDamper {
         (old, next) -> Objects.equals(old.condition().address(), condition.address()) ? next : old);
   }
 
-  /** Takes a report, and returns the conditions to record now; empty if no change is due. */
+  /** Processes a report; returns the conditions to store now, or empty if no change is due. */
   Optional<List<NodeCondition>> report(
       NodeId id, Node node, List<NodeCondition> conditions, long now) {
     Map<Change, Long> before = Objects.requireNonNullElse(pending.remove(id), Map.of());
@@ -78,7 +81,8 @@ final class ConditionDamper {
     types.addAll(reported.keySet());
     for (String type : types) {
       NodeCondition is = reported.get(type);
-      // A node that is not ready keeps its conditions: they may be why, and slots wait by them.
+      // A node that is not ready keeps its conditions, because they may explain its state, and the
+      // replacement of its tasks depends on them.
       if (Objects.equals(recorded.get(type), is) || (is == null && !node.isReady())) {
         continue;
       }
@@ -99,7 +103,7 @@ final class ConditionDamper {
         : Optional.of(next.values().stream().sorted(MOST_SERIOUS_FIRST).toList());
   }
 
-  /** Each second in which a node lacks its address loses the connections that are sent there. */
+  /** No delay for a changed address, because connections to the old address are being lost. */
   private static Duration begin(String type) {
     return NodeCondition.Type.ADDRESS_CHANGED.is(type) ? Duration.ZERO : BEGIN;
   }
@@ -120,7 +124,6 @@ final class ConditionDamper {
                 NodeCondition::type, each -> each.withSince(null), (first, second) -> first));
   }
 
-  /** Forgets a node that has left the swarm. */
   void forget(NodeId id) {
     pending.remove(id);
     observations.remove(id);

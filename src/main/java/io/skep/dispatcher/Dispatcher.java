@@ -62,8 +62,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends each node its tasks, turns the reports of nodes into commands, and records which nodes are
- * ready. Its only state are the sessions; everything else is in the view.
+ * The leader's actor that sends each node its tasks, turns the nodes' reports into commands, and
+ * records which nodes are ready. Its state is the sessions; all else comes from the view.
  */
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -71,24 +71,22 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LOOK = Duration.ofMillis(250);
 
-  /** The longest pause between two looks, while all nodes send their heartbeats. */
+  /** The maximum time between two node checks, used while all nodes send their heartbeats. */
   private static final Duration CALM_LOOK = Duration.ofSeconds(1);
 
   /**
-   * How often repairs of one node become an event. Another program may change a setting all the
-   * time; the node's log has all of them.
+   * The minimum time between two network repair events of one node, because another program may
+   * change a setting constantly. The node's own log lists all repairs.
    */
   private static final Duration REPAIRS = Duration.ofMinutes(5);
 
-  /** How long events add up, for each step by which a large swarm slows the heartbeats down. */
+  /** The batching delay for events, per step by which a large swarm slows its heartbeats. */
   private static final Duration REST = Duration.ofMillis(30);
 
   enum Tick implements DispatcherMessage {
     LOOK,
-    /** There are events in the backlog. */
     CHANGED,
     RESTED,
-    /** Reports have added up for long enough. */
     GATHERED
   }
 
@@ -249,7 +247,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  /** Rejects a task in place of its agent, and looks later whether that was stored. */
+  /** Rejects a task on behalf of its agent, and checks later whether that was stored. */
   private void reject(AssignedTask task, String error) {
     Instant now = clock.instant();
     TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", error, null, null);
@@ -337,8 +335,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * Checks which nodes are down. A host that answers a probe counts only if its node has no
-   * session: if there is one but no heartbeats arrive, more than the daemon has failed.
+   * Checks which nodes are down. A host that answers a probe excuses its node only if the node has
+   * no session: with a session but no heartbeats, more than the daemon has failed.
    */
   private Behavior<DispatcherMessage> look() {
     agentSessions.releaseDrained(seen, steady());
@@ -362,7 +360,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  /** The time for waits, which no step of the clock changes. */
+  /** Returns a monotonic time for timeouts, which wall clock changes do not affect. */
   private Instant steady() {
     return Instant.EPOCH.plusNanos(nanos.getAsLong());
   }
@@ -410,7 +408,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     OverlapWarnings.log(before, seen, part.events());
   }
 
-  /** In a large swarm, the reports of many nodes share an entry of the log. */
+  /** Queues the reports. In a large swarm, those of many nodes share one Raft log entry. */
   private Behavior<DispatcherMessage> reports(Reports reports) {
     gathered.add(reports);
     if (rest().isZero()) {
@@ -447,10 +445,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .pipeToSelf(left, (list, failure) -> new Stored(reports, list == null ? some : list));
   }
 
-  /**
-   * Acknowledges the reports once all are stored; retries those that could not be stored while the
-   * session is open.
-   */
+  /** Acknowledges the reports once all are stored; retries the rest while the session is open. */
   private Behavior<DispatcherMessage> stored(Stored stored) {
     Reports reports = stored.reports();
     if (stored.left().isEmpty()) {

@@ -20,20 +20,20 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Tasks that should stop, but may still get connections: their nodes are told only when all nodes
- * that know them send new connections elsewhere. So an update of a service loses no request. If
- * there is nowhere else, waiting would only make the outage longer.
+ * Holds back the stop order of a task until all nodes that know the task send new connections
+ * elsewhere, so that a service update loses no request. A task does not wait if no other task of
+ * its service is serving, because that would only prolong the outage.
  */
 final class DrainedTasks {
   private static final Duration MIN_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Says whether a node has applied all that it was sent up to a version of the networks. */
+  /** Tells whether a node has applied all network updates up to a version. */
   interface Confirmations {
     boolean hasApplied(NodeId node, long version);
   }
 
   private record Waiting(long version, Instant until, Queue<NodeId> senders) {
-    /** Forgets the nodes that have confirmed, so that each is asked about only until it has. */
+    /** Whether all senders have applied the version; removes the senders that have. */
     boolean isConfirmed(Confirmations nodes) {
       while (!senders.isEmpty() && nodes.hasApplied(senders.element(), version)) {
         senders.remove();
@@ -44,17 +44,17 @@ final class DrainedTasks {
 
   private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
 
-  /** How long to wait for nodes that do not answer. */
+  /** How long to wait for nodes that do not confirm. */
   private final Duration timeout;
 
-  /** A node is waited for at least as long as it may be {@code silent} and stay in balancers. */
+  /** Waits at least for as long as an unresponsive node may stay in load balancers. */
   DrainedTasks(Duration silent) {
     timeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silent));
   }
 
   /**
-   * Whether a task must wait, because it took connections before this change and should stop now.
-   * Tasks of a removed service need not wait.
+   * Whether the task must drain first: it was taking connections and should now stop. Tasks of a
+   * removed service do not drain.
    */
   static boolean mustWait(SwarmView before, SwarmView after, TaskId id) {
     Task old = before.task(id).map(Versioned::value).orElse(null);
@@ -67,11 +67,7 @@ final class DrainedTasks {
         && after.services().containsKey(now.serviceId());
   }
 
-  /**
-   * Lets a task wait until some nodes have applied this version of the networks.
-   *
-   * @param senders the nodes that could send it connections
-   */
+  /** Holds the task until {@code senders}, its possible clients, apply this network version. */
   void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
     waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(senders)));
   }

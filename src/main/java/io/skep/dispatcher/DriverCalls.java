@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls to drivers for one task, one for each of its secrets. They run at the same time. */
+/** The concurrent calls to secret driver plugins for one task, one call per secret. */
 final class DriverCalls {
   private record Call(Wanted secret, CompletableFuture<SecretAnswer> answer) {
-    /** An exception's message might quote what the driver sent. */
+    /** Returns the result. Hides an exception's message, which might quote the secret. */
     SecretAnswer answered() {
       return answer.isCompletedExceptionally()
           ? new SecretAnswer.Failure("could not be called")
@@ -25,7 +25,7 @@ final class DriverCalls {
 
   private final List<Call> calls;
 
-  /** Starts the calls; {@code done} is run on any thread when all have ended. */
+  /** Starts the calls; {@code onDone} runs on any thread when all have completed. */
   DriverCalls(
       SecretDrivers drivers, List<Wanted> secrets, AssignedTask task, Task whole, Runnable done) {
     calls =
@@ -54,7 +54,7 @@ final class DriverCalls {
     calls.forEach(call -> call.answer().cancel(true));
   }
 
-  /** Adds the values. Without all of them the task gets no payloads, as it can use none. */
+  /** Adds the secret values. Until all have arrived, the task gets no payloads at all. */
   TaskDependencies addTo(TaskDependencies others) {
     if (!isDone()) {
       return others.supplied(List.of(), DriverSupply.AWAITED);

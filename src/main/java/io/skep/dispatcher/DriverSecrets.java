@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the values of secret drivers to assignments. Nothing waits for a driver: the task is sent at
- * once, and again with the answers. A value belongs to one task, and is kept in memory only until
- * that has its container. Not thread-safe; owned by the dispatcher.
+ * Adds the values from secret driver plugins to task assignments. Nothing waits for a driver: the
+ * task is sent immediately, and again when the values arrive. A value belongs to one task, and is
+ * kept in memory only until the task has its container. Not thread-safe; owned by the dispatcher.
  */
 final class DriverSecrets {
-  /** The drivers have answered for a task. It carries no values, as messages may be logged. */
+  /** The drivers have answered for a task. Carries no values, because messages may be logged. */
   record Answered(TaskId task) implements DispatcherMessage {}
 
   private final SecretDrivers drivers;
@@ -37,17 +37,17 @@ final class DriverSecrets {
   private final BiConsumer<AssignedTask, String> reject;
   private final Map<TaskId, DriverCalls> calls = new HashMap<>();
 
-  /** Tasks with a container that has not started, whose files were lost with their host. */
+  /** Tasks whose container has not started, and whose node has lost their secret files. */
   private final Set<TaskId> lacking = new HashSet<>();
 
   private final Set<NodeId> outdated = new HashSet<>();
   private @Nullable TaskId delivering;
 
   /**
-   * Creates it without calls.
+   * Creates the supplier.
    *
-   * @param answered is called on any thread
-   * @param reject ends a task with an error in place of its agent
+   * @param answered is called on any thread when a task's drivers have answered
+   * @param reject fails a task with an error on behalf of its agent
    */
   DriverSecrets(
       SecretDrivers drivers, Consumer<Answered> answered, BiConsumer<AssignedTask, String> reject) {
@@ -56,7 +56,7 @@ final class DriverSecrets {
     this.reject = reject;
   }
 
-  /** Notes what an agent can do and what it has lost, before it gets its tasks. */
+  /** Records whether the agent supports secret drivers, and whose secrets it has lost. */
   void registered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
     if (release == null || !release.supports(Feature.SECRET_DRIVERS)) {
       outdated.add(node);
@@ -69,7 +69,7 @@ final class DriverSecrets {
     forgetSettled(view);
   }
 
-  /** Returns the assignments as they are to be sent, and asks drivers for what is missing. */
+  /** Returns the assignments to send, and calls the drivers for the values that are missing. */
   List<AssignedTask> supply(SwarmView view, List<AssignedTask> tasks) {
     return tasks.stream().flatMap(task -> supply(view, task).stream()).toList();
   }
@@ -99,14 +99,14 @@ final class DriverSecrets {
     if (id.equals(delivering) || whole.lacksContainer()) {
       return Optional.of(task.in(asked.addTo(task.met())));
     }
-    // A task with a container gets its other payloads only in a delivery, so one has to follow.
+    // A task with a container gets its other payloads only through deliver(), so trigger that.
     if (asked.isDone()) {
       answered.accept(new Answered(id));
     }
     return Optional.of(task.in(task.met().supplied(List.of(), DriverSupply.AWAITED)));
   }
 
-  /** Returns the task if it can still use values. One that has started never gets others. */
+  /** Returns the task if it can still use secret values; a started task never gets new ones. */
   private Optional<Task> inNeed(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -117,7 +117,7 @@ final class DriverSecrets {
                     || (lacking.contains(id) && TaskState.RUNNING.isAfter(task.state())));
   }
 
-  /** Passes on a task that is to be sent again, with all its payloads, if it still needs that. */
+  /** Resends the task through {@code send}, with all its payloads, if it still needs them. */
   void deliver(SwarmView view, TaskId id, Consumer<TaskId> send) {
     DriverCalls asked = calls.get(id);
     Task task = inNeed(view, id).orElse(null);
@@ -128,14 +128,14 @@ final class DriverSecrets {
     send.accept(id);
     delivering = null;
     if (asked != null && asked.hasFailed()) {
-      calls.remove(id); // If the agent has missed it, the driver gets another chance.
+      calls.remove(id); // If the agent misses the failure, the driver is called again.
     } else if (asked != null && !task.lacksContainer()) {
       calls.remove(id);
       lacking.remove(id);
     }
   }
 
-  /** Drops the values, and ends the calls, of tasks that have no use for them any more. */
+  /** Drops the values, and cancels the calls, of tasks that no longer need them. */
   void forgetSettled(SwarmView view) {
     for (TaskId id : List.copyOf(calls.keySet())) {
       if (inNeed(view, id).isEmpty()) {
@@ -145,7 +145,7 @@ final class DriverSecrets {
     lacking.removeAll(lacking.stream().filter(id -> inNeed(view, id).isEmpty()).toList());
   }
 
-  /** Ends all calls, as this node stops leading. */
+  /** Cancels all calls, when this node stops being the leader. */
   void close() {
     calls.values().forEach(DriverCalls::cancel);
     calls.clear();

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides what becomes of tasks whose containers have ended while no engine or daemon can say how.
- * Such a task first gets the error {@link TaskStatus#CONTAINER_ENDED}, which stops its connections.
- * It fails only later, as its node may still report the exit code. Times are nanoseconds of a
- * monotonic clock. Not thread-safe.
+ * Decides the status of tasks whose containers have ended while their node's engine or daemon is
+ * unavailable, so that the exit code is unknown. Such a task first gets the error {@link
+ * TaskStatus#CONTAINER_ENDED}, which stops its connections. It fails only later, because its node
+ * may still report the exit code. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 final class EndedContainers {
-  /** How long the exit code is awaited if the task is replaced whatever that is. */
+  /** How long to wait for the exit code if the task's fate does not depend on it. */
   static final Duration WAIT = Duration.ofSeconds(10);
 
   private static final String LOST =
@@ -38,9 +38,9 @@ final class EndedContainers {
   private final Map<TaskId, Long> since = new HashMap<>();
 
   /**
-   * Begins with the tasks that have the error already.
+   * Starts with the tasks that already have the error.
    *
-   * @param longWait how long the exit code is awaited if the task may have done its work
+   * @param longWait how long to wait for the exit code if the task may have completed its work
    */
   EndedContainers(SwarmView view, Duration longWait, long now) {
     this.longWait = longWait;
@@ -65,11 +65,7 @@ final class EndedContainers {
     }
   }
 
-  /**
-   * Returns the statuses that tasks get now.
-   *
-   * @param findings what their hosts have answered, by task
-   */
+  /** Returns the new statuses to store, given the results of probing the hosts, by task ID. */
   Map<TaskId, TaskStatus> look(
       SwarmView view, Map<String, Finding> findings, long now, Instant time) {
     Map<TaskId, TaskStatus> changes = new HashMap<>();
@@ -95,7 +91,7 @@ final class EndedContainers {
     return changes;
   }
 
-  /** Returns the event that a new status of a task follows from: its error, or its node's state. */
+  /** Returns the log index of the event that causes the new status: the task's or its node's. */
   static long cause(SwarmView view, TaskId id) {
     Versioned<Task> task = view.task(id).orElseThrow();
     NodeId node = task.value().nodeId();
@@ -104,7 +100,10 @@ final class EndedContainers {
         : view.node(node).map(Versioned::index).orElse(task.index());
   }
 
-  /** A job, or a task that is not always restarted, must not run twice unless it is a server. */
+  /**
+   * Waits longer for a task that should not run twice: a job, or a task that has no published ports
+   * and is not always restarted.
+   */
   private Duration waitFor(Task task) {
     EndpointSpec endpoint = task.endpoint();
     boolean always = RestartPolicy.of(task.spec()).alwaysRestarts();

@@ -16,55 +16,52 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which nodes have failed, in two steps: a node that sends nothing and cannot be reached is
- * silent, and after three heartbeat periods it is down. If only the daemon of a node is gone, after
- * a clean stop or a crash, its host answers and its containers keep running: such a node is away
- * for a while before it counts as down. All times are nanoseconds of a monotonic clock. Not
- * thread-safe; belongs to one actor.
+ * Decides which nodes have failed, in two stages: a node that sends nothing and cannot be reached
+ * is <i>silent</i>, and after three heartbeat periods it is <i>down</i>. If only its daemon is
+ * gone, after a clean stop or a crash, its host answers probes and its containers keep running:
+ * such a node is <i>away</i> for a grace period before it counts as down.
+ *
+ * <p>The "pace" is the factor by which a large swarm slows its heartbeats. If the {@code quiet}
+ * setting is present, an unreachable node skips the silent stage. Times are nanoseconds of a
+ * monotonic clock. Not thread-safe; owned by one actor.
  */
 final class FailureDetector {
-  /**
-   * After this many missed heartbeats a node is down, whatever gossip says. The same number as in
-   * Swarm.
-   */
+  /** After this many missed heartbeats a node is down, whatever gossip says; as in Swarm. */
   private static final int GRACE = 3;
 
-  /** If a check is this late, this process was paused, and not the nodes. */
+  /** A longer gap between two checks means that this process was paused, not the nodes. */
   private static final long STALL = Duration.ofMillis(1_500).toNanos();
 
   /** After this much silence the host of a node is probed. */
   private static final long SILENT = Duration.ofMillis(1_500).toNanos();
 
-  /** The least silence that counts, for each step by which the heartbeats are slowed down. */
+  /** The minimum silence before a node is down, for each step of the pace above 1. */
   private static final long SLOWED = Duration.ofMillis(3_500).toNanos();
 
-  /**
-   * If more nodes are silent, as after a change of the leader, only those about to fail are probed.
-   */
+  /** If more nodes are silent, as after a leader change, only those about to fail are probed. */
   private static final int MANY_SILENT = 100;
 
   /** The heartbeat period of a swarm that sets none. */
   static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
 
-  /** The time that a probe gets for its answer. */
   private static final long PROBE = Duration.ofMillis(500).toNanos();
 
-  /** The longest pause of an agent between its calls, and the time to register. */
+  /** An agent's maximum delay between connection attempts, plus the time to register. */
   private static final long RECONNECT = Duration.ofSeconds(6).toNanos();
 
   private static final double SECOND = 1e9;
 
-  /** What has become of a node. */
+  /** The stage of failure that a node has reached. */
   enum Step {
-    /** Its host may have failed. Its tasks get no connections, but are not replaced yet. */
+    /** The host may have failed. The node's tasks get no connections, but are not replaced yet. */
     SILENT,
-    /** Only its daemon is gone, and may come back to its tasks. */
+    /** Only the daemon is gone, and it may come back to its tasks. */
     AWAY,
-    /** Its tasks are replaced. */
+    /** The node's tasks are replaced. */
     DOWN
   }
 
-  /** A node that stopped responding, and why. */
+  /** A node's change to a stage of failure, with the reason. */
   record Fall(NodeId node, Step step, String why) {}
 
   /** The state of a node whose daemon is gone while its host may still be up. */
@@ -87,16 +84,16 @@ final class FailureDetector {
     long heard;
     boolean isNew;
 
-    /** Whether it is still to come over from the previous leader. */
+    /** Whether the node was up under the previous leader and has not registered here yet. */
     boolean inherited;
 
-    /** When the node came back, during the hold time before it is ready again; else null. */
+    /** When a flapping node came back, while it must stay up to become ready; else null. */
     @Nullable Long heldSince;
 
-    /** Whether it was reported as silent. */
+    /** Whether the node was reported as silent. */
     boolean silent;
 
-    /** When its host last failed to answer while it was silent; else null. */
+    /** When the host last failed a probe while the node was silent; else null. */
     @Nullable Long cutOff;
 
     /** Set only while the daemon is gone. */
@@ -119,7 +116,7 @@ final class FailureDetector {
   private long looked;
   private Frame.Pace pace = Frame.Pace.NORMAL;
 
-  /** When the last of the nodes that were expected at the start of the term has registered. */
+  /** When the latest of the previous leader's nodes registered with this leader. */
   private long arrived;
 
   FailureDetector(FailureDetectorSettings settings, long now) {
@@ -131,14 +128,14 @@ final class FailureDetector {
     this.arrived = now;
   }
 
-  /** Starts to watch a node that has no session yet; it gets time to register. */
+  /** Starts to watch a node that has no session yet, and gives it time to register. */
   void expect(NodeId node, long now) {
     watched.put(node, new Watched(now, true));
   }
 
   /**
-   * Like {@link #expect}, for a node of the previous leader. Thousands cannot register at once, so
-   * mere silence counts only from when the last of them has arrived.
+   * Like {@link #expect}, for a node of the previous leader. Thousands of nodes cannot register at
+   * once, so silence alone counts only from the latest such registration.
    */
   void inherit(NodeId node, long now) {
     Watched one = new Watched(now, true);
@@ -146,7 +143,6 @@ final class FailureDetector {
     watched.put(node, one);
   }
 
-  /** Sets the pace at which the nodes send heartbeats. */
   void pace(Frame.Pace next) {
     pace = next;
   }
@@ -172,7 +168,7 @@ final class FailureDetector {
     one.absence = new Absence(now, "its daemon was stopped", null);
   }
 
-  /** Returns the nodes whose hosts should be probed, as they have been silent for a while. */
+  /** Returns the nodes that have been silent for long enough that their hosts need a probe. */
   Set<NodeId> silent(long now) {
     Set<NodeId> silent = new HashSet<>();
     watched.forEach(
@@ -187,7 +183,7 @@ final class FailureDetector {
     return silent;
   }
 
-  /** Returns how long all nodes are sure to need neither a probe nor a step; may be negative. */
+  /** Returns the time until any node can need a probe or change its stage; may be negative. */
   Duration calm(long now) {
     long least = Long.MAX_VALUE;
     for (Watched one : watched.values()) {
@@ -241,9 +237,9 @@ final class FailureDetector {
   /**
    * Checks all nodes.
    *
-   * @param period the interval of heartbeats in this swarm
-   * @return the nodes that took a step since the last check; a node that is down is watched again
-   *     once it sends something
+   * @param period the heartbeat period of this swarm
+   * @return the stage changes since the last check; a node that is down is watched again once it
+   *     sends a message
    */
   List<Fall> look(long now, LifeSigns signs, Duration period) {
     pardonStall(now);
@@ -297,7 +293,7 @@ final class FailureDetector {
       if (!signs.hostAnswers().test(node)) {
         one.cutOff = now;
       } else if (one.cutOff != null && now - one.cutOff < RECONNECT) {
-        return null; // The outage is over, and its agent is about to call.
+        return null; // The outage is over, and the agent is about to reconnect.
       }
       return why == null ? null : new Fall(node, Step.DOWN, why);
     }
@@ -312,15 +308,15 @@ final class FailureDetector {
   }
 
   /**
-   * Whether a node has missed heartbeats and a second sign agrees. Not all nodes of a large swarm
-   * are probed, so the lack of an answer says nothing there.
+   * Whether a node has missed heartbeats, and gossip or a probe confirms the failure. In a large
+   * swarm not all nodes are probed, so a missing probe answer does not count there.
    */
   private boolean seemsGone(NodeId node, Watched one, LifeSigns signs, long now) {
     if (settings.quiet() != null) {
       return false;
     }
     boolean unreachable = signs.unreachable().contains(node);
-    if (one.isNew) { // The election took the first part of its time.
+    if (one.isNew) { // The election used up part of its timeout.
       return unreachable
           && now - one.heard >= Math.max(SILENT + PROBE, patience() - PROBE) + added();
     }
@@ -328,12 +324,12 @@ final class FailureDetector {
         && (unreachable || (added() == 0 && !signs.hostAnswers().test(node)));
   }
 
-  /** The silence after which the first step is due. */
+  /** The silence after which a node becomes silent or away. */
   private long patience() {
     return Math.max(settings.silent().toNanos(), SILENT + PROBE) + added();
   }
 
-  /** The silence after which a node is down. Agents do not speed up for a very short period. */
+  /** The silence after which a node is down. Has a floor: agents ignore very short periods. */
   private long limit(Duration period) {
     return Math.max(
         period.toNanos() * GRACE, Math.max(SILENT + 2 * PROBE, SLOWED * (pace.factor() - 1)));
@@ -358,7 +354,7 @@ final class FailureDetector {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(grace);
       return new Fall(node, Step.DOWN, absence.why + "; not back within " + seconds + " s");
     }
-    // A host that went before the first probe shows only on its return that probes get through.
+    // If the host went down before the first probe, only its reboot proves that probes work.
     if (signs.onlyDaemonGone().test(node)
         || (absence.answered == null && signs.rebooted().test(node))) {
       absence.answered = now;
@@ -374,10 +370,7 @@ final class FailureDetector {
     return quiet == null && !one.silent && now - answered >= patience() ? silence(node, one) : null;
   }
 
-  /**
-   * Does not count the time during which this process was paused: nodes may have sent heartbeats
-   * then.
-   */
+  /** Discounts the time for which this process was paused and could not receive heartbeats. */
   private void pardonStall(long now) {
     long paused = now - looked;
     looked = now;
@@ -391,6 +384,7 @@ final class FailureDetector {
     }
   }
 
+  /** Returns why the node counts as down at the given time; null if it does not. */
   private @Nullable String verdict(Watched one, long now, boolean unreachable, Duration period) {
     long silent = now - one.heard;
     Duration quiet = settings.quiet();
@@ -401,7 +395,7 @@ final class FailureDetector {
       }
     }
     long counted = one.inherited && !unreachable ? Math.min(silent, now - arrived) : silent;
-    // With a second sign, slow heartbeats need to be missed only once.
+    // If gossip or a probe confirms the failure, one missed slow heartbeat is enough.
     long limit =
         unreachable && !one.isNew
             ? Math.min(limit(period), limitIfUnreachable(period))

@@ -4,17 +4,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a node counts as down, and when it is ready again.
+ * The timeouts that decide when a node counts as down, and when it is ready again.
  *
- * @param silent how long an agent whose host cannot be reached may send nothing before its tasks
- *     leave balancers and names
- * @param slowInterval the time between nodes going down while most are silent
- * @param quiet if set, a node that gossip cannot reach is down after this silence, in one step
- * @param takeover the same for a node that has not registered with a new leader yet
+ * @param silent how long a node whose host cannot be reached may send nothing before its tasks are
+ *     removed from load balancers and DNS
+ * @param slowInterval the minimum time between batches of nodes going down while most are silent
+ * @param quiet if set, a node that gossip cannot reach is down directly after this much silence
+ * @param takeover like {@code quiet}, for a node that has not registered with a new leader yet
  * @param flapWindow how long failures of a node are remembered
  * @param holdFirst how long a node must stay up before it is ready again after its second failure
  *     in the window; doubles with each further failure
- * @param holdMost the upper limit of this time
+ * @param holdMost the upper limit of that hold time
  * @param restartGrace how long a node keeps its tasks while only its daemon is gone
  */
 public record FailureDetectorSettings(
@@ -39,7 +39,6 @@ public record FailureDetectorSettings(
         Duration.ofSeconds(60));
   }
 
-  /** Returns these settings with a value for {@link #quiet}. */
   FailureDetectorSettings withQuiet(Duration time) {
     return new FailureDetectorSettings(
         silent, slowInterval, time, takeover, flapWindow, holdFirst, holdMost, restartGrace);

@@ -20,12 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the nodes into cells, each with a gossip of its own, so that gossip costs a node the same
- * in a swarm of any size. The managers are in cell 0, whose gossip the leader sees itself. The
- * nodes of other cells tell it through their sessions whom they miss. Thread-safe.
+ * Divides the nodes into cells, each with its own gossip group, so that gossip costs a node the
+ * same in a swarm of any size. The managers are in cell 0, whose gossip the leader sees itself. The
+ * nodes of other cells report the members that they cannot reach through their sessions. Each cell
+ * has a seed: the node through which the others join its gossip. Thread-safe.
  */
 public final class GossipCells {
-  /** The most workers in one cell. */
+  /** The maximum number of workers in one cell. */
   public static final int SIZE = 32;
 
   private static final class Cell {
@@ -36,12 +37,12 @@ public final class GossipCells {
   private final Map<Integer, Cell> cells = new HashMap<>();
   private final Map<NodeId, Integer> reporters = new HashMap<>();
 
-  /** The reporters that miss somebody, which are few. */
+  /** The reports that list unreachable nodes, kept apart because there are few. */
   private final Map<NodeId, Frame.Neighbours> complaints = new HashMap<>();
 
   /**
-   * Returns the cell of a node. It follows from the node's number, so all leaders agree on it. A
-   * small swarm has only cell 0.
+   * Returns the cell of a node. It is derived from the number that the swarm allocated to the node,
+   * so all leaders agree on it. A small swarm has only cell 0.
    */
   public static int of(SwarmView view, NodeId id) {
     Versioned<Node> node = view.nodes().get(id);
@@ -57,7 +58,7 @@ public final class GossipCells {
         .orElse(ownCell(id));
   }
 
-  /** Whether a report is about the node's present cell, and names a port of its own address. */
+  /** Whether the report is for the node's current cell and names the node's own IP address. */
   static boolean fits(SwarmView view, NodeId id, Frame.Neighbours report) {
     String host = view.node(id).map(node -> node.value().status().address()).orElse("");
     return report.cell() != 0
@@ -66,19 +67,19 @@ public final class GossipCells {
         && Integer.parseInt(report.address().replaceFirst(".*:", "")) <= 65_535;
   }
 
-  /** For the nodes beyond the last number. */
+  /** Returns a cell derived from the ID, for a node that has no number because they ran out. */
   private static int ownCell(NodeId id) {
     return NodeNumbers.LAST / SIZE + Math.floorMod(id.value().hashCode(), NodeNumbers.LAST);
   }
 
-  /** Returns what a node of this cell must know. */
+  /** Returns the frame that tells the nodes of a cell their seed. */
   synchronized Frame.Cell told(int number) {
     Cell cell = cells.get(number);
     Frame.Neighbours seed = cell == null ? null : cell.reports.get(cell.seed);
     return new Frame.Cell(number, seed == null ? null : seed.address());
   }
 
-  /** Takes the report of a node, and returns the nodes that must be told their seed. */
+  /** Records a node's report, and returns the nodes that must be sent their seed. */
   synchronized List<NodeId> heard(NodeId node, Frame.Neighbours report) {
     Integer former = reporters.get(node);
     List<NodeId> told =
@@ -92,12 +93,12 @@ public final class GossipCells {
     if (!before.equals(told(report.cell()))) {
       told.addAll(cell.reports.keySet());
     } else if (first) {
-      told.add(node); // It has heard of no change since its session began.
+      told.add(node); // The seed may have changed since the node's session began.
     }
     return told;
   }
 
-  /** Drops the report of a node, and returns the nodes whose seed has changed by that. */
+  /** Drops a node's report, and returns the nodes whose seed has changed as a result. */
   synchronized List<NodeId> forget(NodeId node) {
     complaints.remove(node);
     Integer number = reporters.remove(node);
@@ -117,8 +118,8 @@ public final class GossipCells {
   }
 
   /**
-   * A seed stays, unless it is alone or missed while others are together: it may be dead or behind
-   * a firewall, and they would leave each other for it.
+   * Keeps the seed, unless it is isolated or unreachable while other nodes reach each other: it may
+   * be dead or behind a firewall, and they would leave their group to join it.
    */
   private static void chooseSeed(Cell cell) {
     Frame.Neighbours own = cell.reports.get(cell.seed);
@@ -141,18 +142,14 @@ public final class GossipCells {
             .anyMatch(each -> !each.alone() && each.missing().contains(node));
   }
 
-  /** Forgets all reports, as this manager leads no longer. */
+  /** Drops all reports, as when this manager stops being the leader. */
   synchronized void clear() {
     cells.clear();
     reporters.clear();
     complaints.clear();
   }
 
-  /**
-   * Returns the nodes that are missed in their own cell.
-   *
-   * @param own those that this manager's gossip misses
-   */
+  /** Returns the nodes unreachable in their cell, given those unreachable from this manager. */
   public synchronized Set<NodeId> missing(SwarmView view, Set<NodeId> own) {
     Set<NodeId> missing = new HashSet<>();
     own.stream().filter(node -> of(view, node) == 0).forEach(missing::add);
@@ -165,11 +162,7 @@ public final class GossipCells {
     return missing;
   }
 
-  /**
-   * Returns the nodes that are known to have no gossip with the others of their cell.
-   *
-   * @param reached those that this manager's gossip reaches
-   */
+  /** Returns the nodes isolated from their cell, given those that this manager reaches. */
   public synchronized Set<NodeId> apart(SwarmView view, Set<NodeId> reached) {
     return view.nodes().keySet().stream()
         .filter(node -> of(view, node) == 0 ? !reached.contains(node) : isAlone(node))

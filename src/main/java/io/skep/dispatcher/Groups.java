@@ -6,7 +6,7 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/** Sets of ids, each under the id of what they have in common. Immutable. */
+/** An immutable multimap from a key to a set of IDs. */
 record Groups(PMap<String, PSet<String>> members) {
   static final Groups NONE = new Groups(HashTreePMap.empty());
 
@@ -14,7 +14,7 @@ record Groups(PMap<String, PSet<String>> members) {
     return members.getOrDefault(key, HashTreePSet.empty());
   }
 
-  /** Returns the groups with an id in one of them, or without it. */
+  /** Returns a copy in which the ID is added to the key's set, or removed from it. */
   Groups with(String key, String id, boolean member) {
     PSet<String> before = members.getOrDefault(key, HashTreePSet.empty());
     PSet<String> after = member ? before.plus(id) : before.minus(id);

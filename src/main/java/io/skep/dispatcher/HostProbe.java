@@ -7,20 +7,17 @@ import java.util.function.Predicate;
 
 /** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
 public interface HostProbe {
-  /**
-   * Starts to probe these hosts; does not block.
-   *
-   * @param hosts all nodes to probe now, each with its IP address
-   */
+  /** Starts to probe the given nodes at their IP addresses, and no others; does not block. */
   void ask(Map<NodeId, String> hosts);
 
   /** Whether the node's host has answered a recent probe. */
   boolean answers(NodeId node);
 
   /**
-   * The probed nodes whose daemons are not there: the probe was left waiting, or refused.
+   * Returns the probed nodes whose daemon is gone: the probe timed out or was refused.
    *
-   * @param hasSession a refusal does not count for such a node, whose gossip may have another port
+   * @param hasSession nodes for which a refusal does not count, because their gossip port may
+   *     differ
    */
   default Set<NodeId> absent(Predicate<NodeId> hasSession) {
     return Set.of();

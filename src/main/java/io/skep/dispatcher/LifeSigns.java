@@ -5,12 +5,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the leader knows of nodes besides their heartbeats.
+ * What the leader knows about the liveness of nodes besides their heartbeats.
  *
  * @param unreachable the nodes whose daemons gossip or a probe cannot reach
  * @param hostAnswers whether the host of a node has answered a recent probe
  * @param onlyDaemonGone whether the host answers and the node has no session
- * @param rebooted whether the host answers but has lost its tasks; the two before are then false
+ * @param rebooted whether the host answers but has lost its tasks; {@code hostAnswers} and {@code
+ *     onlyDaemonGone} are then false
  */
 record LifeSigns(
     Set<NodeId> unreachable,

@@ -28,8 +28,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads the logs of tasks on all nodes, for the leader. Logs of this node come from its engine;
- * other nodes are asked for them in their sessions, and send them to the control port.
+ * Lets the leader read the logs of tasks on any node. Logs of this node come from its engine; other
+ * nodes get a request through their session, and stream the log to the control port.
  */
 public final class LogBroker implements TaskLogs {
   private static final String INCOMPLETE =
@@ -134,7 +134,7 @@ public final class LogBroker implements TaskLogs {
     }
   }
 
-  /** Ends the log on another thread, as the sink may block on its client. */
+  /** Ends the log on another thread, because the sink may block on its client. */
   private void end(Wanted wanted, String reason) {
     waiting.execute(() -> wanted.sink.interrupted(INCOMPLETE + reason));
   }
@@ -149,10 +149,10 @@ public final class LogBroker implements TaskLogs {
   }
 
   /**
-   * Receives a log that was requested, from the control port.
+   * Receives a requested log from the control port.
    *
-   * @param peer the node that sends it, by its certificate
-   * @return whether the log was read to its end; false if either end closed it before; fails if no
+   * @param peer the sending node, as identified by its certificate
+   * @return whether the log was read to its end; false if either side closed it early; fails if no
    *     log with this id was requested from this node
    */
   public CompletionStage<Boolean> receive(NodeId peer, String id, Source<ByteString, ?> body) {
@@ -178,10 +178,7 @@ public final class LogBroker implements TaskLogs {
         });
   }
 
-  /**
-   * Reads a part of the log. Completes when the sink has taken it, which gives the node
-   * backpressure.
-   */
+  /** Decodes a chunk. Completes when the sink has taken it, which gives the node backpressure. */
   private CompletionStage<Done> read(LogProtocol.Reader reader, ByteString bytes) {
     return CompletableFuture.runAsync(() -> reader.read(bytes), waiting)
         .thenApply(read -> Done.getInstance());
@@ -196,7 +193,6 @@ public final class LogBroker implements TaskLogs {
     }
   }
 
-  /** A log that a client has requested. */
   private static final class Wanted {
     final NodeId node;
     final Sink sink;

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of a container's log that one task has written. Tasks that {@linkplain SlotContainers
- * share a container} divide its log at the times at which they ended.
+ * The time range of a container's log that one task has written. Successive tasks that {@linkplain
+ * SlotContainers reuse a container} split its log at the times at which they ended.
  *
- * @param owner the task under which the node knows the container now
+ * @param owner the latest task to use the container, under whose ID the node knows it
  */
 record LogWindow(TaskId owner, LogOptions options) {
   static LogWindow of(SwarmView view, TaskId id, LogOptions asked) {
@@ -28,7 +28,8 @@ record LogWindow(TaskId owner, LogOptions options) {
             .map(time -> time.plusNanos(1));
     Optional<Instant> end = task.filter(_ -> !owner.equals(id)).flatMap(LogWindow::end);
     if (!owner.equals(id) && end.isEmpty()) {
-      return new LogWindow(id, asked); // Until its end is known, its lines count as the owner's.
+      // Until the task's end time is known, its lines count as the owner's.
+      return new LogWindow(id, asked);
     }
     return new LogWindow(
         owner,

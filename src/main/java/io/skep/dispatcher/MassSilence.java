@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Slows down the loss of nodes while most of them are silent. The fault is then more likely near
- * the leader than in the nodes, and the remaining ones could not take all tasks.
+ * Limits the rate at which nodes are marked down while most nodes are silent. The fault is then
+ * more likely near the leader than in the nodes, and the remaining nodes could not take all tasks.
+ * Times are nanoseconds of a monotonic clock.
  */
 final class MassSilence {
-  /** One in so many nodes may go down in each interval. */
+  /** At most 1 in this many nodes may be marked down per interval. */
   private static final int SHARE = 10;
 
   private final long interval;
 
-  /** The nodes that went down since no node was silent, and are not back. */
+  /** The nodes marked down in the current outage that have not come back. */
   private final Set<NodeId> fallen = new HashSet<>();
 
   private long intervalEnd;
@@ -33,10 +34,10 @@ final class MassSilence {
   }
 
   /**
-   * Returns the nodes that may go down now.
+   * Returns the nodes that may be marked down now.
    *
-   * @param due the nodes whose time is over
-   * @param silent how many nodes are silent, including these
+   * @param due the nodes whose timeout has expired
+   * @param silent how many nodes are silent, including the due ones
    * @param watched how many nodes are not down
    */
   List<NodeId> admit(List<NodeId> due, int silent, int watched, long now) {

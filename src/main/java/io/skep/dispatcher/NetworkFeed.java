@@ -50,12 +50,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes what nodes must know of the swarm's networks. Each object is a function of the view, so
- * changes are found by comparing the views before and after the events. {@link NetworkScopes}
- * decides which node gets what.
+ * Computes what nodes must know about the swarm's networks: nodes, overlay networks, services and
+ * task endpoints. Each object is a function of the view, so changes are found by comparing the
+ * views before and after the events. {@link NetworkScopes} decides which node gets what.
  */
 public final class NetworkFeed {
-  /** A label of services whose tasks should see the address of a node in place of the client's. */
+  /** The label of services whose tasks see a node's address instead of the client's. */
   static final String MASQUERADE = "io.skep.mesh.masquerade";
 
   /** The registered port of VXLAN. */
@@ -64,8 +64,8 @@ public final class NetworkFeed {
   private NetworkFeed() {}
 
   /**
-   * Whether the swarm has a service with an address, or an overlay network of a user's, so that
-   * nodes need this information at all.
+   * Whether nodes need network state at all: a service has an address, or a user-defined overlay
+   * network exists.
    */
   static boolean isNeeded(SwarmView view) {
     SharedObjects shared = view.shared();
@@ -74,7 +74,7 @@ public final class NetworkFeed {
             .anyMatch(network -> !shared.ingress().equals(Optional.of(network)));
   }
 
-  /** Returns everything. */
+  /** Returns the complete network state. */
   public static NetworkUpdate all(SwarmView view) {
     Parts parts = new Parts();
     view.nodes().keySet().forEach(id -> node(view, id).ifPresent(parts.nodes::add));
@@ -88,7 +88,7 @@ public final class NetworkFeed {
     return parts.update(view, true);
   }
 
-  /** Returns what makes a node forget all that it was told before. */
+  /** Returns an update that makes the node drop all network state that it was sent before. */
   static NetworkUpdate nothing(SwarmView view, NodeId node) {
     Parts parts = new Parts();
     node(view, node).ifPresent(parts.nodes::add); // An agent waits until it knows its own node.
@@ -114,10 +114,11 @@ public final class NetworkFeed {
           Optional<Peer> is = node(after, node);
           parts.add(id, was, is, parts.nodes::add);
           if (!was.map(Peer::name).equals(is.map(Peer::name))) {
-            tasks.addAll(after.tasksOn(node)); // Their host names may contain that of the node.
+            tasks.addAll(after.tasksOn(node)); // Task host names may contain the node's name.
           }
           if (after.node(node).isEmpty()) {
-            networks.addAll(after.shared().networks().keySet()); // Its plain containers are gone.
+            // The removed node's standalone containers are gone.
+            networks.addAll(after.shared().networks().keySet());
           }
         }
         case NETWORK -> networks.add(new NetworkId(id));
@@ -129,7 +130,8 @@ public final class NetworkFeed {
               .addresses()
               .of(service)
               .equals(after.shared().addresses().of(service))) {
-            tasks.addAll(after.tasksOf(service)); // Their aliases depend on its virtual IPs.
+            // Task aliases depend on the service's virtual IPs.
+            tasks.addAll(after.tasksOf(service));
           }
         }
         case TASK -> {
@@ -147,7 +149,7 @@ public final class NetworkFeed {
         }
         case SWARM -> {
           if (before.has(Default.COMPOSE_CONTAINERS) != after.has(Default.COMPOSE_CONTAINERS)) {
-            tasks.addAll(after.tasks().keySet()); // Their aliases depend on it.
+            tasks.addAll(after.tasks().keySet()); // Task aliases depend on this default.
           }
           if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
             after.nodes().keySet().forEach(each -> node(after, each).ifPresent(parts.nodes::add));
@@ -166,7 +168,7 @@ public final class NetworkFeed {
             EXEC,
             HISTORY,
             TERM -> {
-          // Says nothing about networks.
+          // These events do not affect networks.
         }
       }
     }
@@ -220,7 +222,7 @@ public final class NetworkFeed {
     }
   }
 
-  /** Returns a node as others know it; empty if it has no number yet. */
+  /** Returns the node as its peers see it; empty if it has no routing mesh number yet. */
   public static Optional<Peer> node(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     Optional<Integer> number = view.shared().nodeNumbers().of(id);
@@ -246,7 +248,7 @@ public final class NetworkFeed {
             view.allows(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
   }
 
-  /** Writes an IPv6 address as the kernel does; empty for one that only its own host can use. */
+  /** Formats an IPv6 address as the kernel does; empty for one that only its own host can use. */
   private static String plain(String address) {
     try {
       return address.contains(":") ? IpBlock.text(IpBlock.first(address + "/128")) : address;
@@ -259,7 +261,7 @@ public final class NetworkFeed {
     return Objects.requireNonNullElse(text, "");
   }
 
-  /** Returns an overlay network as nodes know it; empty for other networks. */
+  /** Returns an overlay network as nodes see it; empty for other kinds of network. */
   public static Optional<OverlayNetwork> network(SwarmView view, NetworkId id) {
     Versioned<Network> entry = view.shared().networks().get(id);
     NetworkAddresses addresses = view.shared().addresses().of(id).orElse(null);
@@ -293,7 +295,7 @@ public final class NetworkFeed {
         vips.put(vip.network().value(), vip.ip());
       }
     }
-    // Its name must lead to the address that its author has chosen.
+    // With a fixed address, the service's name must resolve to that address, not to a VIP.
     FixedAddresses.of(view.shared(), spec).forEach(fixed -> vips.remove(fixed.network().value()));
     Map<String, List<String>> aliases = new TreeMap<>();
     for (NetworkAttachment each : Endpoints.networks(spec)) {
@@ -350,7 +352,7 @@ public final class NetworkFeed {
             ready));
   }
 
-  /** The containers in a network that belong to no task. */
+  /** Returns the standalone containers in the network, which belong to no task. */
   private static List<TaskEndpoint> containers(SwarmView view, NetworkId id) {
     Versioned<Network> network = view.shared().networks().get(id);
     return network == null

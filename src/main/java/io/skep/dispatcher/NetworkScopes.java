@@ -21,20 +21,22 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * Decides which part of the {@link NetworkFeed} each node needs. Immutable; all maps are by id.
+ * Decides which part of the network state ({@link NetworkFeed}) each node needs. Immutable; all
+ * maps are keyed by ID.
  *
- * <p>A node is in a network while a task or plain container on it holds an address there. It needs
- * all networks, its own tasks, and the services and tasks of the networks that it is in. For the
- * routing mesh it also needs each service with ports there, and the nodes of its ready tasks.
- * Addresses in the ingress network carry no traffic, so no node gets them.
+ * <p>A node is in a network while a task or standalone container on it has an address there. The
+ * node needs all networks, its own tasks, and the services and tasks of the networks that it is in.
+ * For the routing mesh it also needs each service with published ports, and the nodes of that
+ * service's ready tasks. Addresses in the ingress network carry no traffic, so no node gets them.
  *
- * <p>In a small swarm a node gets all other nodes. In a large one it gets those with which it can
- * exchange traffic: the nodes in its networks, and those with tasks behind the routing mesh. The
- * latter get all nodes, as each may send them connections. It also learns of a network only when it
- * enters it, and keeps that until the network is removed.
+ * <p>In a small swarm a node learns of all other nodes. In a large swarm it learns only of those
+ * with which it can exchange traffic: the nodes in its networks, and the nodes with tasks behind
+ * the routing mesh. The latter learn of all nodes, because any node may send them connections.
+ * Also, a node of a large swarm learns of a network only when it enters the network, and keeps it
+ * until the network is removed.
  */
 final class NetworkScopes {
-  /** The most nodes of a swarm in which each gets all others. */
+  /** The node count up to which each node learns of all other nodes. */
   static final int SMALL = 256;
 
   private final int small;
@@ -48,7 +50,7 @@ final class NetworkScopes {
   /** Services and tasks, by network. */
   private Groups endpoints = Groups.NONE;
 
-  /** Tasks, by {@link #place}. */
+  /** The tasks that have an address, by node and network. */
   private Groups holders = Groups.NONE;
 
   private Groups nodesByNetwork = Groups.NONE;
@@ -68,16 +70,11 @@ final class NetworkScopes {
     this.small = small;
   }
 
-  /**
-   * Returns the scopes for everything that {@link NetworkFeed#all} has.
-   *
-   * @param small see {@link #SMALL}
-   */
+  /** Builds the scopes from the complete state, as returned by {@link NetworkFeed#all}. */
   static NetworkScopes of(NetworkUpdate all, int small) {
     return new NetworkScopes(small).with(all);
   }
 
-  /** Returns the scopes after these changes. */
   NetworkScopes with(NetworkUpdate changes) {
     NetworkScopes next = new NetworkScopes(small);
     next.networksByNode = networksByNode;
@@ -162,7 +159,7 @@ final class NetworkScopes {
     return node + " " + network;
   }
 
-  /** Whether a task or plain container on a node holds an address in a network. */
+  /** Whether a task or standalone container on the node has an address in the network. */
   boolean isIn(String node, String network) {
     return !holders.of(place(node, network)).isEmpty();
   }
@@ -190,17 +187,17 @@ final class NetworkScopes {
     return nodesByNetwork.of(network);
   }
 
-  /** Whether nodes get only some of the others. */
+  /** Whether the swarm is so large that nodes learn of only some other nodes. */
   boolean isLarge() {
     return nodes.size() > small;
   }
 
-  /** Whether a node needs all others, and all need it. */
+  /** Whether the node needs all other nodes, and they all need it. */
   boolean isKnownToAll(String node) {
     return !isLarge() || !behindMesh.of(node).isEmpty();
   }
 
-  /** The nodes that this one needs, which are also those that need it. */
+  /** Returns the nodes that this node needs, which are also the nodes that need it. */
   Set<String> peersOf(String node) {
     if (isKnownToAll(node)) {
       return nodes();
@@ -215,13 +212,13 @@ final class NetworkScopes {
     return networks.keySet();
   }
 
-  /** Returns a network if this node needs it. */
+  /** Returns the network if the node needs it. */
   Optional<OverlayNetwork> networkFor(String node, String id) {
     return Optional.ofNullable(networks.get(id))
         .filter(network -> !isLarge() || network.ingress() || networksByNode.of(node).contains(id));
   }
 
-  /** Returns another node if this one needs it; empty also if the id is of another kind. */
+  /** Returns the peer if the node needs it; empty also if the ID is not that of a node. */
   Optional<Peer> peerFor(String node, String id) {
     return Optional.ofNullable(nodes.get(id))
         .filter(
@@ -249,11 +246,7 @@ final class NetworkScopes {
     return task.ready() && isPublished(task.service());
   }
 
-  /**
-   * Returns the nodes that need a service or task.
-   *
-   * @param everyNode is asked if all need it
-   */
+  /** Returns the nodes that need a service or task; {@code everyNode} if all need it. */
   Stream<String> audience(String id, Supplier<Stream<String>> everyNode) {
     TaskEndpoint task = tasks.get(id);
     if (isPublished(id) || (task != null && servesMesh(task))) {
@@ -267,7 +260,7 @@ final class NetworkScopes {
     return audience.stream();
   }
 
-  /** Returns all that a node needs. */
+  /** Returns the complete state that the node needs. */
   NetworkUpdate all(String node) {
     Set<String> ids = new HashSet<>(tasksByNode.of(node));
     networksByNode.of(node).forEach(network -> ids.addAll(endpointsIn(network)));

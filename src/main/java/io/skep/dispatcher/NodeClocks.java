@@ -10,35 +10,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Estimates the clock differences between nodes from their heartbeats; for the leader.
+ * Estimates, on the leader, the clock offsets of nodes from their heartbeats.
  *
- * <p>A heartbeat contains its sending time. Delays on the way can make a clock look behind, but
- * never ahead, so the highest reading of the last heartbeats counts. Delays also vary, while a
- * wrong clock is wrong steadily, so there is no estimate before several readings agree.
- * Thread-safe.
+ * <p>A heartbeat contains its sending time. Network delays can make a clock look behind, but never
+ * ahead, so the highest offset among recent heartbeats counts. Delays also vary, while a wrong
+ * clock has a steady offset, so there is no estimate until several samples agree. Thread-safe.
  */
 public final class NodeClocks {
   /** Clocks that differ by more than this are reported to the operator. */
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** How many heartbeats are in one span; the estimate uses the present span and the one before. */
+  /** Heartbeats per window; the estimate uses the current window and the previous one. */
   private static final int SPAN = 8;
 
-  /** How many readings have to agree for an estimate. */
+  /** How many samples must agree for an estimate. */
   private static final int ENOUGH = 3;
 
-  /** Readings agree if they differ by at most this many milliseconds. */
+  /** Samples agree if they differ by at most this much. */
   private static final long SAME = 250;
 
   private final ConcurrentMap<NodeId, Reading> readings = new ConcurrentHashMap<>();
 
-  /** Creates it with no readings. */
   public NodeClocks() {}
 
-  /**
-   * How far a clock is ahead, in milliseconds: the highest reading of the present span, and of the
-   * span before.
-   */
+  /** A clock's highest offset in milliseconds, in the current and the previous window. */
   private record Reading(long best, long before, int heard, int agreed) {
     static final Reading NONE = new Reading(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
 
@@ -55,31 +50,21 @@ public final class NodeClocks {
     }
   }
 
-  /**
-   * Adds the reading of one heartbeat.
-   *
-   * @param there when it was sent, by the node's clock
-   * @param here when it arrived, by the clock of this manager
-   */
+  /** Adds one sample: {@code sentAt} is by the node's clock, {@code receivedAt} by ours. */
   void heard(NodeId node, Instant there, Instant here) {
     long ahead = Duration.between(here, there).toMillis();
     readings.merge(node, Reading.NONE.with(ahead), (old, first) -> old.with(ahead));
   }
 
-  /** Removes the readings of a node whose session has ended. */
   void forget(NodeId node) {
     readings.remove(node);
   }
 
-  /** Removes all readings; for a manager that has lost the leadership. */
   public void clear() {
     readings.clear();
   }
 
-  /**
-   * Returns how far the clock of each node is ahead of the clock of this manager; negative if it is
-   * behind.
-   */
+  /** Returns how far each node's clock is ahead of this manager's; negative if it is behind. */
   public Map<NodeId, Duration> ahead() {
     Map<NodeId, Duration> ahead = new HashMap<>();
     readings.forEach(
@@ -92,8 +77,8 @@ public final class NodeClocks {
   }
 
   /**
-   * Returns the clocks that differ from the median by more than three seconds, and by how much they
-   * are ahead of it. If there are two medians, the one closer to the clock of this manager counts.
+   * Returns the clocks that differ from the median by more than three seconds, and how far they are
+   * ahead of it. Of two medians, the one closer to this manager's clock counts.
    */
   public Map<NodeId, Duration> apart() {
     Map<NodeId, Duration> ahead = ahead();

@@ -39,8 +39,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which nodes are ready and which are down, and their conditions. Not thread-safe; belongs
- * to the dispatcher's actor.
+ * Turns heartbeats and the verdicts of the {@link FailureDetector} into commands that record each
+ * node's state (ready, unknown, down) and its conditions, such as a full disk. Not thread-safe;
+ * owned by the dispatcher actor.
  */
 final class NodeMonitor {
 
@@ -56,14 +57,9 @@ final class NodeMonitor {
   private final Set<NodeId> leaving = new HashSet<>();
   private final Set<NodeId> stopping = new HashSet<>();
 
-  /** A command that was sent for a node. */
   record Asked(NodeId node, NodeCommand command) {}
 
-  /**
-   * Creates the monitor.
-   *
-   * @param asked receives each command with its pending outcome
-   */
+  /** Creates the monitor; {@code onSent} receives each command with its pending result. */
   NodeMonitor(
       Commands commands,
       InstantSource clock,
@@ -81,8 +77,8 @@ final class NodeMonitor {
   }
 
   /**
-   * Gives the nodes that were up under the previous leader time to register. Those that are down
-   * stay down until they do.
+   * Gives the nodes that were up under the previous leader time to register. Nodes that are down
+   * stay down until they register.
    */
   void takeOver(SwarmView view) {
     view.nodes()
@@ -104,7 +100,7 @@ final class NodeMonitor {
           failureDetector.expect(new NodeId(event.id()), nanos.getAsLong());
       case NodeEvent.NodeRemoved removed -> forget(new NodeId(event.id()));
       default -> {
-        // Does not change which nodes are watched.
+        // Other events do not change which nodes are watched.
       }
     }
   }
@@ -117,8 +113,8 @@ final class NodeMonitor {
   }
 
   /**
-   * Handles a registration. It resets a pending stop or leave: a node that is still leaving reports
-   * so again after it has registered.
+   * Handles a registration, which clears a pending stop or leave. A node that is still leaving
+   * reports that again after it has registered.
    */
   void registered(SwarmView view, NodeId node, NodeDescription description) {
     leaving.remove(node);
@@ -145,7 +141,7 @@ final class NodeMonitor {
     if (known == null || known.isReady() || leaving.contains(node)) {
       return;
     }
-    // A node that was only silent or away still has its tasks, and holding it would end them.
+    // Only a node that was down is held back. Any other still has its tasks, and would lose them.
     Duration hold = known.isDown() ? failureDetector.hold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
       failureDetector.release(node);
@@ -155,7 +151,7 @@ final class NodeMonitor {
     }
   }
 
-  /** Handles the conditions that a node says it has; it repeats them with each heartbeat. */
+  /** Handles the conditions that a node reports with each heartbeat. */
   void reported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     if (node == null || !view.allows(Feature.NODE_CONDITIONS)) {
@@ -171,7 +167,7 @@ final class NodeMonitor {
         .ifPresent(next -> ask(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
   }
 
-  /** Handles a condition that the leader sees, and the node does not. */
+  /** Handles a condition that the leader detects itself, such as a duplicate identity. */
   void observed(NodeId id, NodeCondition condition) {
     damper.observe(id, condition, nanos.getAsLong());
   }
@@ -191,7 +187,7 @@ final class NodeMonitor {
 
   /**
    * Handles a node that is stopping its tasks to leave the swarm. It gets no new tasks, and its
-   * tasks are replaced as they stop. It is still watched, as it may fail before it is done.
+   * tasks are replaced as they stop. It is still watched, because it may fail before it is done.
    */
   void leaving(NodeId node) {
     if (leaving.add(node)) {
@@ -200,10 +196,7 @@ final class NodeMonitor {
     }
   }
 
-  /**
-   * Handles a node whose daemon is stopping and will come back. Its tasks keep running, and it gets
-   * no new ones.
-   */
+  /** Handles a daemon that stops and will return: its tasks keep running, but it gets no more. */
   void stopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
       failureDetector.stopping(node, nanos.getAsLong());
@@ -229,7 +222,6 @@ final class NodeMonitor {
     return silent;
   }
 
-  /** See {@link FailureDetector#calm}. */
   Duration calm() {
     return failureDetector.calm(nanos.getAsLong());
   }
@@ -240,7 +232,7 @@ final class NodeMonitor {
     status(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT);
   }
 
-  /** Checks which nodes are silent, away or down. */
+  /** Records which nodes have become silent, have lost only their daemon, or are down. */
   void look(SwarmView view, LifeSigns signs) {
     failureDetector.pace(Frame.Pace.of(view.nodes().size()));
     Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
@@ -263,7 +255,7 @@ final class NodeMonitor {
     }
   }
 
-  /** Watches a node again if its failure could not be stored, so that it is reported once more. */
+  /** Watches a node again if its failure could not be stored, so that it is reported again. */
   void notStored(Asked what) {
     if (what.command() instanceof SetNodeStatus set && !NodeState.READY.is(set.status().state())) {
       failureDetector.expect(what.node(), nanos.getAsLong());

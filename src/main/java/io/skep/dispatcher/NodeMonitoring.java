@@ -8,13 +8,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * How nodes are monitored.
+ * The probes, clocks and settings with which the leader monitors the liveness of nodes.
  *
  * @param unreachable supplies the nodes that gossip cannot reach now; must not block
- * @param hosts probes the hosts of silent nodes
- * @param tasks creates what asks those hosts for their tasks
+ * @param hosts probes the hosts of nodes that send no heartbeats
+ * @param tasks creates the prober that checks which tasks still run on those hosts
  * @param nanos a monotonic clock, in nanoseconds
- * @param clocks receives the clock readings of heartbeats
+ * @param clocks receives the timestamps of heartbeats
  */
 public record NodeMonitoring(
     Supplier<Set<NodeId>> unreachable,
@@ -23,7 +23,7 @@ public record NodeMonitoring(
     FailureDetectorSettings settings,
     LongSupplier nanos,
     NodeClocks clocks) {
-  /** Returns a monitoring with gossip, and with probes of the hosts of silent nodes. */
+  /** Returns the production setup: gossip, TCP probes of hosts, and UDP probes of tasks. */
   public static NodeMonitoring gossip(
       Supplier<Set<NodeId>> unreachable, FailureDetectorSettings settings, NodeClocks clocks) {
     return new NodeMonitoring(

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the overlaps of networks and routes that events have brought about, for the log. */
+/** Logs a warning when events make a network's subnet overlap a route of a node. */
 final class OverlapWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(OverlapWarnings.class);
 
@@ -24,7 +24,7 @@ final class OverlapWarnings {
     after(before, after, events).forEach(LOG::warn);
   }
 
-  /** Returns one warning for each new network, and each node with new routes, that has any. */
+  /** Returns a warning for each new network, or node with new routes, that causes overlaps. */
   static List<String> after(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     return events.stream()
         .map(event -> SubnetOverlap.summary(caused(before, after, event)))

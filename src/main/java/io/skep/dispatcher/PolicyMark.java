@@ -6,13 +6,16 @@ import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 
-/** Names the state of all that a node's certificate policy and its roster depend on. */
+/**
+ * A fingerprint of the state behind a node's certificate policy and its list of managers and
+ * removed nodes. It is sent to nodes, so that they fetch that state only when it has changed.
+ */
 public final class PolicyMark {
   private PolicyMark() {}
 
   /**
-   * Returns a text that is the same on all managers, and changes with the swarm's spec and roots,
-   * its managers and its removed nodes.
+   * Returns a string that is the same on all managers, and changes with the swarm's spec and root
+   * CAs, its managers and its removed nodes.
    */
   public static String of(LiveView live) {
     SwarmView view = live.current();

@@ -7,7 +7,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How often each node was down within the flap window, and how long it must stay up for that. */
+/**
+ * Counts each node's recent failures, and derives an exponential backoff for flapping nodes. Times
+ * are nanoseconds of a monotonic clock.
+ */
 final class RecentFalls {
   private static final int MOST = 16;
 
@@ -39,7 +42,7 @@ final class RecentFalls {
     return times.size();
   }
 
-  /** Returns the hold time after two or more falls. */
+  /** Returns how long a node must stay healthy after this many failures (two or more). */
   Duration hold(int times) {
     Duration wait = settings.holdFirst().multipliedBy(1L << Math.min(times - 2, MOST));
     return wait.compareTo(settings.holdMost()) < 0 ? wait : settings.holdMost();

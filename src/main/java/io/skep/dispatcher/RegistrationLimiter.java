@@ -6,10 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/**
- * Limits how many agents register at a time, in order of arrival. Not thread-safe; belongs to one
- * actor.
- */
+/** Limits how many agents register at a time, in order of arrival. Not thread-safe. */
 final class RegistrationLimiter {
   private final int most;
   private final Set<ActorRef<AgentMessage>> waiting = new LinkedHashSet<>();
@@ -29,7 +26,6 @@ final class RegistrationLimiter {
     underWay.remove(session);
   }
 
-  /** Removes all sessions. */
   void clear() {
     waiting.clear();
     underWay.clear();

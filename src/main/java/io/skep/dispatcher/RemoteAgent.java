@@ -35,14 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Represents an agent on another host: the dispatcher treats it as the agent, and the agent as the
- * manager at the other end of the connection. The node's id comes from its certificate, not from
- * what the agent sends.
+ * The manager's actor for one session with an agent on another host. It translates between wire
+ * frames and actor messages, so that the dispatcher can treat it as the agent. The node's ID comes
+ * from its certificate, not from what the agent sends.
  */
 final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAgent.class);
 
-  /** How many questions may wait for an answer. */
+  /** How many requests may await an answer; beyond that, the oldest is dropped. */
   private static final int MOST_ASKED = 100;
 
   private final NodeId node;
@@ -51,6 +51,8 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private final TimerScheduler<AgentMessage> timers;
   private final SessionSettings settings;
   private Frame.@Nullable Register asking;
+
+  /** The factor by which a large swarm slows heartbeats and lengthens their timeouts. */
   private Frame.Pace pace = Frame.Pace.NORMAL;
 
   /** The time between two heartbeats that the agent expects. */
@@ -169,7 +171,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return send(frame);
   }
 
-  /** Answers at once, so that both sides wake up once for the two heartbeats. */
+  /** Replies immediately, so that each side wakes up once for both heartbeats. */
   private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
     if (heartbeat.well()) {
       pass(
@@ -188,7 +190,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
-  /** An agent that sends no heartbeats, or sends them late, gets them all the same. */
+  /** Restarts the timer that sends a heartbeat if the agent's own is late or missing. */
   private void spoke() {
     spokeAt = System.nanoTime();
     timers.startSingleTimer(Tick.HEARTBEAT, interval.plus(interval.dividedBy(4)));
@@ -202,7 +204,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onAsk(AgentMessage.Ask ask) {
     asked.put(ask.id(), ask.replyTo());
     if (asked.size() > MOST_ASKED) {
-      asked.pollFirstEntry(); // An agent of an older version does not answer.
+      asked.pollFirstEntry(); // Older agents never answer.
     }
     return send(new Frame.Ask(ask.id(), ask.question()));
   }
@@ -278,7 +280,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   }
 
   /**
-   * Sends a frame. Ends the session of an agent that does not keep up: it gets all assignments
+   * Sends a frame. Ends the session if the agent does not keep up; the agent gets all assignments
    * again when it reconnects.
    */
   private Behavior<AgentMessage> send(Frame frame) {

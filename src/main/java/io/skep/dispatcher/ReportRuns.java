@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Groups the reports of a node so that those of one task are stored by one write. */
+/** Batches a node's task status reports, so that those of one task are stored by one write. */
 final class ReportRuns {
   /** Keeps a write small, although each report may quote an error. */
   private static final int LONGEST = 8;
 
   private ReportRuns() {}
 
-  /** Returns runs of reports with the same task and cause. A task's reports keep their order. */
+  /** Returns batches of reports with the same task and cause, keeping each task's order. */
   static List<List<TaskReport>> of(List<TaskReport> reports) {
     List<List<TaskReport>> runs = new ArrayList<>();
     Map<TaskId, List<TaskReport>> last = new HashMap<>();

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Divides changes of the networks among the nodes. It looks at a changed object once for each node
- * that needs it, and at the other objects of a network only for a node that enters or leaves it.
+ * Splits a change of the network state into one update per node, with only what that node needs
+ * according to {@link NetworkScopes}. It compares a changed object once for each node that needs
+ * it, and a network's other objects only for a node that enters or leaves that network.
  */
 final class ScopedChanges {
   private final NetworkScopes before;
@@ -27,25 +28,24 @@ final class ScopedChanges {
   private final NetworkUpdate changes;
   private final Supplier<Stream<String>> everyNode;
 
-  /** The objects that may look different to each node. */
+  /** Per node, the IDs of the services and tasks that may have changed for it. */
   private final Map<String, Set<String>> touched = new HashMap<>();
 
-  /** The same for the other nodes. */
+  /** Per node, the IDs of the peer nodes that may have changed for it. */
   private final Map<String, Set<String>> peers = new HashMap<>();
 
-  /** The nodes that all others have begun or ceased to need. */
+  /** The nodes that all other nodes have started or stopped needing. */
   private final Set<String> turned = new HashSet<>();
 
-  /** Each node with a network that it has entered or left. */
+  /** The (node, network) pairs in which the node has entered or left the network. */
   private final Set<List<String>> crossings = new HashSet<>();
 
   /** The changed networks that any node may know or need. */
   private final Map<String, OverlayNetwork> networksForAll = new LinkedHashMap<>();
 
-  /** The networks that each node may have begun to need. */
+  /** Per node, the networks that it may have started to need. */
   private final Map<String, Set<String>> entered = new HashMap<>();
 
-  /** The networks that are gone. */
   private final List<String> goneForAll = new ArrayList<>();
 
   private ScopedChanges(
@@ -60,10 +60,10 @@ final class ScopedChanges {
   }
 
   /**
-   * Returns the update of each node for which something has changed.
+   * Returns the update for each node for which something has changed.
    *
-   * @param after the scopes with these changes
-   * @param everyNode the ids of the nodes that get what all need
+   * @param after the scopes with the changes applied
+   * @param everyNode the IDs of all nodes, for objects that every node needs
    */
   static Map<String, NetworkUpdate> byNode(
       NetworkScopes before,
@@ -125,7 +125,7 @@ final class ScopedChanges {
         .forEach(node -> meet(node, after.nodes()));
   }
 
-  /** Touches a node for these others, and them for it. */
+  /** Marks the node and the others as peers to be compared, in both directions. */
   private void meet(String node, Set<String> others) {
     peersFor(node).addAll(others);
     others.forEach(other -> peersFor(other).add(node));
@@ -136,7 +136,7 @@ final class ScopedChanges {
     return peers.computeIfAbsent(node, key -> new HashSet<>());
   }
 
-  /** Touches the networks that the task's node is in according to only one of the two scopes. */
+  /** Marks the contents of each network that the task's node is in only in {@code inside}. */
   private void touchNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
     for (String network : task.addresses().keySet()) {
       if (!other.isIn(task.node(), network) && crossings.add(List.of(task.node(), network))) {

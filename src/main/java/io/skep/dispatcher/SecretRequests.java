@@ -20,15 +20,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the secrets of a task that have a driver, and what each driver is asked. Pure. */
+/** Finds a task's secrets that come from a driver plugin, and builds the driver requests. */
 final class SecretRequests {
   private SecretRequests() {}
 
-  /**
-   * A secret with a driver.
-   *
-   * @param object its kind and id, as {@code secret|ID}
-   */
+  /** A secret with a driver; {@code object} is its kind and ID, as {@code secret|ID}. */
   record Wanted(String object, PayloadSpec spec) {
     String driver() {
       return Objects.requireNonNullElse(name(spec.driver()), "");
@@ -38,7 +34,7 @@ final class SecretRequests {
       return name(spec.templating());
     }
 
-    /** Returns the error of a task, from words that continue a sentence about the driver. */
+    /** Returns the task's error message; {@code problem} completes "driver NAME ...". */
     String failure(String words) {
       return "secret %s: driver %s %s".formatted(spec.name(), driver(), words);
     }
@@ -48,7 +44,7 @@ final class SecretRequests {
     }
   }
 
-  /** Returns each secret once, also if the task has several files with it. */
+  /** Returns the task's secrets that have a driver, each once even if it is mounted twice. */
   static List<Wanted> wanted(SwarmView view, AssignedTask task) {
     ContainerSpec container = task.spec().containerSpec();
     List<SecretReference> secrets = container == null ? null : container.secrets();
@@ -70,10 +66,11 @@ final class SecretRequests {
   }
 
   /**
-   * Returns the request for a secret. A later version from {@code skep deploy} goes by the name of
-   * the first, and a one-off task by its service, as the provider knows only those.
+   * Returns the request for a secret. A new version that {@code skep deploy} created uses the name
+   * of the original secret, and a one-off task uses the service that it was run from, because the
+   * secret provider knows only those names.
    *
-   * @param whole the task as it is stored, as its assignment may leave ports out
+   * @param whole the task as it is stored, because the assignment may omit ports
    */
   static SecretRequest of(Wanted secret, AssignedTask task, Task whole) {
     ContainerSpec container = Objects.requireNonNull(task.spec().containerSpec());

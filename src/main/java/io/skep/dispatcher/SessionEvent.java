@@ -6,9 +6,9 @@ import io.skep.protocol.Frame;
 import io.skep.protocol.FrameStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The messages that a session receives besides those of the dispatcher. */
+/** The messages that a {@link RemoteAgent} session receives besides the dispatcher's. */
 sealed interface SessionEvent extends AgentMessage {
-  /** An event of its WebSocket. */
+  /** An event of the session's connection. */
   record Wire(FrameStream.Event event) implements SessionEvent {}
 
   /** The session may register with this dispatcher now. */
@@ -20,13 +20,11 @@ sealed interface SessionEvent extends AgentMessage {
   /** This manager has lost the leadership and can accept no reports. */
   record Suspend() implements SessionEvent {}
 
-  /** Sends this frame to the agent. */
   record Send(Frame frame) implements SessionEvent {}
 
-  /** Ends the session, for this reason. */
   record End(String why) implements SessionEvent {}
 
-  /** Timers. */
+  /** Timers: a heartbeat is due, or the agent has been silent for too long. */
   enum Tick implements SessionEvent {
     HEARTBEAT,
     SILENT

@@ -8,24 +8,25 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which host has the session of a node when two connect with its certificate, as a cloned
- * machine and its original do. The first keeps it while it answers, unless the other one is at the
- * node's recorded address. Times are nanoseconds of a monotonic clock. Not thread-safe.
+ * Decides which host gets a node's session when two hosts connect with the node's certificate, as a
+ * cloned machine and its original do. The first host keeps the session while it responds, unless
+ * the second is at the node's recorded address. Times are nanoseconds of a monotonic clock. Not
+ * thread-safe.
  */
 public final class SessionHolders {
-  /** What becomes of a new session. */
+  /** The decision about a new session. */
   public enum Outcome {
-    /** It replaces the present one. */
+    /** The new session replaces the current one, if there is any. */
     ACCEPTED,
-    /** The present one may be dead, as after a change of the address; that will show. */
+    /** Refused for now: the current session may be dead, as after an address change. */
     REFUSED,
-    /** Both hosts are alive. */
+    /** Refused, because both hosts are alive. */
     DUPLICATE
   }
 
   private final Map<NodeId, String> addresses = new HashMap<>();
 
-  /** When a second host was first refused for the present session. */
+  /** When a second host was first refused during the node's current session. */
   private final Map<NodeId, Long> challenged = new HashMap<>();
 
   /** This manager, whose own agent needs no session while it leads. */
@@ -36,9 +37,9 @@ public final class SessionHolders {
   }
 
   /**
-   * Judges a session from this IP address.
+   * Decides about a new session from this IP address.
    *
-   * @param silence after which the present session would have ended without a frame
+   * @param silence the time without frames after which a dead session would have been closed
    */
   Outcome judge(NodeId id, Node node, String address, Duration silence, long now) {
     if (isKnownCopy(node, address)) {
@@ -53,8 +54,8 @@ public final class SessionHolders {
   }
 
   /**
-   * Whether the node's present session is that of a known copy or of a copy of this manager, which
-   * this manager has let in while it did not lead.
+   * Whether the node's current session belongs to a known clone or to a clone of this manager. Such
+   * a session can have been accepted while this manager was not the leader.
    */
   boolean isHeldByCopy(NodeId id, Node node) {
     String address = addresses.getOrDefault(id, "");
@@ -62,7 +63,7 @@ public final class SessionHolders {
         || (id.equals(self) && !address.equals(node.status().address()));
   }
 
-  /** A copy stays out until the node is down, so that it gains nothing by a restart or failover. */
+  /** A clone stays refused until the node is down, even across a restart or failover. */
   private static boolean isKnownCopy(Node node, String address) {
     return !node.isDown()
         && !address.equals(node.status().address())
@@ -71,7 +72,7 @@ public final class SessionHolders {
             .isPresent();
   }
 
-  /** Returns the condition of a node as which the host at this address connects too. */
+  /** Returns the node condition that reports a clone at this address. */
   static NodeCondition condition(Node node, String address) {
     return new NodeCondition(
         NodeCondition.Type.DUPLICATE_IDENTITY.toString(),

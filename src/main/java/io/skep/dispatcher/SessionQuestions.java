@@ -15,7 +15,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * Asks agents in their sessions with the leader, and this node's own agent directly. Thread-safe.
+ * Sends the leader's requests to agents: through their sessions, or directly to this node's own
+ * agent. Thread-safe.
  */
 public final class SessionQuestions implements AgentQuestions {
   private final NodeId self;
@@ -24,11 +25,6 @@ public final class SessionQuestions implements AgentQuestions {
   private final ActorSystem<?> system;
   private final AtomicLong last = new AtomicLong();
 
-  /**
-   * Creates the questions of a manager.
-   *
-   * @param agent that of this node
-   */
   public SessionQuestions(
       NodeId self,
       ActorRef<AgentMessage> agent,

@@ -45,17 +45,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts the sessions of agents on other hosts; every manager has one. On the leader it lets
  * agents register with the dispatcher, a limited number at a time. On other managers it only tells
- * agents who leads, once that is known. A node has one session: the newest of the host that {@link
+ * agents who the leader is. A node has one session: the newest from the host that {@link
  * SessionHolders} chooses.
+ *
+ * <p>In a large swarm it also tells each node the "pace" (the factor by which heartbeats slow down)
+ * and its "cell" (its gossip group).
  */
 public final class SessionServer extends AbstractBehavior<SessionServer.Message> {
-  /** The messages that the session server receives. */
   public sealed interface Message {}
 
   /** This node became the leader, with this dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
-  /** This node is not the leader. */
   public record Follow() implements Message {}
 
   /** The managers and the leader, as far as this node knows them. */
@@ -69,7 +70,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
    */
   public record Tell(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
 
-  /** Asks the node's agent. */
+  /** Forwards a request to the node's agent. */
   record Ask(NodeId node, AgentMessage.Ask question) implements Message {}
 
   record Open(
@@ -81,7 +82,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
 
-  /** The conditions of a node whose session need not be admitted. */
+  /** The conditions (faults) of an unhealthy node, accepted even if it has not registered. */
   record Unwell(NodeId node, ActorRef<AgentMessage> session, List<NodeCondition> conditions)
       implements Message {}
 
@@ -133,9 +134,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     this.hasCells = live.current().nodes().size() > GossipCells.SIZE;
   }
 
-  /**
-   * Creates the session server of a manager, which is a follower until it receives {@link Lead}.
-   */
+  /** Creates the actor, which acts as a follower until it receives {@link Lead}. */
   public static Behavior<Message> create(
       NodeId self, LiveView live, SessionSettings settings, GossipCells cells) {
     return Behaviors.setup(
@@ -162,7 +161,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         Wire::new);
   }
 
-  /** Asks the leader what would become of a node's session from this IP address. */
+  /** Asks the leader whether it would accept a session of the node from this IP address. */
   public static CompletionStage<SessionHolders.Outcome> judge(
       ActorSystem<?> system, ActorRef<Message> gate, NodeId node, String address) {
     return AskPattern.ask(
@@ -264,10 +263,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return live.current().node(id).map(Versioned::value);
   }
 
-  /**
-   * Whether the swarm has no such node. Only the leader can tell, as the view of a follower may lag
-   * behind.
-   */
+  /** Whether the swarm has no such node. Only the leader can tell; a follower's view may lag. */
   private boolean isStranger(NodeId node) {
     return dispatcher != null && live.current().node(node).isEmpty();
   }
@@ -279,7 +275,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     }
   }
 
-  /** Tells a node where the managers are, and with whom it gossips. */
+  /** Tells a node where the managers are, and which gossip cell to join. */
   private void tellPlace(NodeId node) {
     ActorRef<AgentMessage> session = sessions.get(node);
     Frame.Managers all = where;
@@ -350,7 +346,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     if (to != null) {
       registrationLimiter.admit(
           session -> {
-            // Frees the place even if the session never registers.
+            // Frees the registration slot even if the session never registers.
             timers.startSingleTimer(session, new Settled(session), REGISTERING);
             session.tell(new Admitted(to));
           });
@@ -436,7 +432,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         case NodeEvent.NodeRemoved removed -> removed(new NodeId(event.id()));
         case NodeEvent.NodeUpdated updated -> tellRole(new NodeId(event.id()));
         default -> {
-          // Of no interest to sessions.
+          // Other events do not affect sessions.
         }
       }
     }

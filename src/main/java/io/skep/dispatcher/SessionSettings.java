@@ -11,7 +11,6 @@ import java.time.Duration;
  *     all reconnect at once do not slow each other down
  */
 public record SessionSettings(Duration heartbeat, Duration silence, int admitted) {
-  /** Checks that at least one agent is admitted. */
   public SessionSettings {
     if (admitted < 1) {
       throw new IllegalArgumentException("admitted: " + admitted + " (expected: >= 1)");

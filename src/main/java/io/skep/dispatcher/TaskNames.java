@@ -27,19 +27,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** The names by which other containers find the container of a task. */
+/** Computes the DNS names by which other containers find the container of a task. */
 final class TaskNames {
   private TaskNames() {}
 
-  /** The name of the container. */
   static String name(TaskId id, Task task, NodeId node) {
     return task.serviceName() + "." + slot(task, node) + "." + id.value();
   }
 
   /**
-   * Its host name and its short id. A task that waits for its predecessor has no host name yet, as
-   * both have the same. The id comes with the news that the container runs, which saves all nodes a
-   * round.
+   * Returns the container's other names, such as its host name and short ID. A task that waits for
+   * its predecessor to stop gets no host name yet, because both have the same one. The short ID is
+   * added only once the container runs, which saves all nodes an extra update.
    */
   static List<String> aliases(SwarmView view, TaskId id, Task task, NodeId node) {
     List<String> names = new ArrayList<>();
@@ -57,8 +56,8 @@ final class TaskNames {
   }
 
   /**
-   * Returns the aliases of a service in a network. The name of its first container stands for that
-   * one alone as soon as the tasks are found at their own addresses.
+   * Returns the aliases of a service in a network. With several replicas and no virtual IP, the
+   * Compose name of the first container is left out, so that it resolves to that container alone.
    */
   static List<String> ofService(ServiceSpec spec, NetworkAttachment network, boolean hasVirtualIp) {
     List<String> aliases =
@@ -76,8 +75,8 @@ final class TaskNames {
   }
 
   /**
-   * Returns the name that Compose gives the container. A task at its own address also has the
-   * aliases of its service before it is ready, so that its program can bind to them.
+   * Returns the name that Compose gives the container. A task that is resolved to its own address
+   * also gets its service's aliases before it is ready, so that its program can bind to them.
    */
   private static List<String> underCompose(SwarmView view, Task task) {
     SlotAddresses addresses = new SlotAddresses(view);
@@ -127,7 +126,7 @@ final class TaskNames {
     try {
       return SpecTemplates.hostname(container, context);
     } catch (TemplateException e) {
-      return Optional.empty(); // The task's node rejects it, and says why.
+      return Optional.empty(); // The task's node rejects the template and reports why.
     }
   }
 

@@ -15,28 +15,28 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Probes a host by a TCP connection to the gossip port. A refused connection counts as well, as the
- * kernel of the host has answered. There is no answer from a dead host, or if a firewall drops the
- * packets. A daemon that runs closes the connection; that of a frozen one stays open.
+ * Probes a host with a TCP connection to the gossip port. A refused connection also counts as an
+ * answer, because the host's kernel sent it. A dead host, or a firewall that drops packets, gives
+ * no answer. A running daemon closes the connection; a frozen daemon leaves it open.
  */
 final class TcpHostProbe implements HostProbe {
   private static final int GOSSIP_PORT = 7946;
   private static final int PATIENCE_MILLIS = 1_000;
 
   /**
-   * How long an answer counts. This must be longer than the interval between probes, and shorter
-   * than the time until a silent node counts as failed: else a host that died in between would seem
+   * How long an answer stays valid. Must be longer than the interval between probes, and shorter
+   * than the time until a silent node counts as failed, or a host that died in between would seem
    * alive.
    */
   private static final long FRESH = Duration.ofSeconds(1).toNanos();
 
-  /** How long a probe may wait before its host counts as absent. */
+  /** How long a probe may be pending before the daemon counts as gone. */
   private static final long WAITED = Duration.ofMillis(450).toNanos();
 
   private final int port;
   private final Map<NodeId, Long> answered = new ConcurrentHashMap<>();
 
-  /** When the probes began that are under way. */
+  /** The start times of the probes in progress. */
   private final Map<NodeId, Long> asking = new ConcurrentHashMap<>();
 
   private enum Outcome {

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lets a {@link ComposeService} be reached before it is healthy, as under Compose. While one of its
- * tasks is healthy, the others get no connections, so that an update loses none.
+ * Routes connections to the unhealthy tasks of a service with Compose semantics ({@link
+ * ComposeService}), as Compose does, but only while the service has no healthy task, so that an
+ * update loses no connection.
  */
 final class UnreadyTasks {
   private UnreadyTasks() {}
@@ -24,7 +25,7 @@ final class UnreadyTasks {
             .noneMatch(id -> view.task(id).orElseThrow().value().isServing());
   }
 
-  /** Returns the tasks for which that may have changed with these other tasks. */
+  /** Returns the unready tasks for which {@link #standsIn} may flip as the given tasks change. */
   static List<TaskId> beside(SwarmView before, SwarmView after, Collection<TaskId> changed) {
     return changed.stream()
         .flatMap(id -> Stream.concat(before.task(id).stream(), after.task(id).stream()))
@@ -37,7 +38,7 @@ final class UnreadyTasks {
         .toList();
   }
 
-  /** An update may lead to such a spec, or away from it. */
+  /** Whether the current or previous spec has Compose semantics; an update may switch them. */
   private static boolean isOfCompose(SwarmView view, ServiceId id) {
     return view.service(id).stream()
         .flatMap(

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The answer of a node to an {@link AgentQuestion}. The names on the wire never change. */
+/**
+ * A node's response to an {@link AgentQuestion}, sent as JSON. The type names on the wire never
+ * change.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "a")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
@@ -59,112 +62,95 @@ public sealed interface AgentAnswer
         HostLoad,
         HostReport,
         UsageReport {
-  /** The node could not do what it was asked, for this reason. */
+  /** The node could not carry out the request. */
   record Unable(String reason) implements AgentAnswer {
-    /** The leader's answer for a node without a session. */
+    /** The leader's own response for a node that has no session. */
     public static final Unable NOT_CONNECTED =
         new Unable("its daemon is not connected to the leader");
   }
 
-  /** The node has done what it was asked. */
+  /** The node has carried out the request. */
   record Done() implements AgentAnswer {}
 
-  /** What the host has of the things that were asked for. */
+  /** The volumes, paths, containers and ports of the query that the host has. */
   record Found(Inventory inventory) implements AgentAnswer {}
 
-  /**
-   * What has come of an order for a container.
-   *
-   * @param error empty if it has succeeded
-   */
+  /** The result of stopping or starting a container; {@code error} is empty on success. */
   record ContainerChanged(String error) implements AgentAnswer {}
 
-  /** What the node has of its recorded volumes, but for those that a move has claimed. */
+  /** The state of the node's recorded volumes, except those that a move is working on. */
   record VolumesFound(List<VolumeFinding> findings) implements AgentAnswer {
-    /** Copies the list. */
     public VolumesFound {
       findings = List.copyOf(findings);
     }
   }
 
-  /** What the node has of the local volumes that were asked for. */
+  /** The contents and users of the requested local volumes. */
   record Surveyed(VolumeSurvey survey) implements AgentAnswer {}
 
   /**
-   * What has come of an order to adopt, set aside or discard the volumes of a move. If it is worth
-   * asking again, the answer is {@link Unable} instead.
+   * The result of adopting, setting aside or discarding the volumes of a move to another node. A
+   * failure that is worth retrying is answered with {@link Unable} instead.
    *
-   * @param error empty if it has succeeded
-   * @param setAside the names under which earlier data are kept, by the volume's real name
+   * @param error empty on success
+   * @param setAside the backup names under which earlier data is kept, by the volume's real name
    */
   record VolumesChanged(String error, Map<String, String> setAside) implements AgentAnswer {
-    /** Copies the map. */
     public VolumesChanged {
       setAside = Immutable.sortedOrEmpty(setAside);
     }
   }
 
   /**
-   * How far this node's end of a transfer is.
+   * The progress of this node's end of a node-to-node transfer.
    *
-   * @param done bytes of the cargo, out of {@code total}
-   * @param sent bytes that this node has written to the other
-   * @param error empty unless it has ended, and failed
-   * @param passing whether the error says nothing about the cargo or the node's disk
+   * @param done the bytes of the image or volumes processed so far, out of {@code total}
+   * @param sent the bytes that this node has written to the other node
+   * @param error empty unless the transfer has failed
+   * @param passing whether the error is transient: not caused by the data or the node's disk
    */
   record Transferred(long done, long total, long sent, boolean ended, String error, boolean passing)
       implements AgentAnswer {}
 
-  /** What a failed task has written last. */
+  /** The last output of a failed task. */
   record Output(TaskOutput output) implements AgentAnswer {}
 
-  /** Whether the pull of an image has succeeded, or was not needed. */
+  /** The result of pulling or keeping an image: whether the node has the image now. */
   record Pulled(boolean there) implements AgentAnswer {}
 
-  /** Those of the images that were asked for which the node has. */
+  /** The requested images that the node has. */
   record Images(List<FoundImage> found) implements AgentAnswer {
-    /** Copies the list. */
     public Images {
       found = List.copyOf(found);
     }
   }
 
-  /**
-   * What a registry has said about an image.
-   *
-   * @param error in the engine's words; empty if the node could pull it
-   */
+  /** The result of a registry check: the engine's error, or empty if a pull would work. */
   record RegistrySaid(String error) implements AgentAnswer {}
 
-  /**
-   * What has come of a mount or an unmount.
-   *
-   * @param error empty if it has succeeded
-   */
+  /** The result of a mount or an unmount; {@code error} is empty on success. */
   record VolumeWork(String error) implements AgentAnswer {}
 
   /**
-   * The node is ready for probes.
+   * The node is ready for the probes of a network check.
    *
-   * @param check a number for further questions; a later check, perhaps by another leader, ends
-   *     this one
-   * @param device the network device that its own ones leave by; empty if it is not known
-   * @param tasks where its tasks answer
+   * @param check identifies the check in further requests; a later check, perhaps by another
+   *     leader, ends this one
+   * @param device the network device through which the node's probes leave; empty if unknown
+   * @param tasks the sockets at which the node's tasks answer probes
    */
   record PathsOpen(
       long check, String device, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
       implements AgentAnswer {
-    /** Takes an absent list as empty. */
     public PathsOpen {
       tasks = tasks == null ? List.of() : List.copyOf(tasks);
     }
   }
 
-  /** What became of the probes, by the id of the node that they were sent to. */
+  /** The results of the probes by target node ID, and the tasks that were not reached. */
   record PathsTried(
       Map<String, Path> paths, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd.Lost> lost)
       implements AgentAnswer {
-    /** Copies the collections. */
     public PathsTried {
       lost = lost == null ? List.of() : List.copyOf(lost);
       paths = Immutable.sortedOrEmpty(paths);
@@ -172,9 +158,10 @@ public sealed interface AgentAnswer
   }
 
   /**
-   * The ids of the nodes whose probes have arrived.
+   * The final report of a network check.
    *
-   * @param encryption the same for encrypted networks; null from daemons that do not look
+   * @param heard the IDs of the nodes whose probes have arrived
+   * @param encryption the result for encrypted networks; null from daemons that do not check them
    * @param ended the names of the tasks that have stopped during the check
    */
   record PathsClosed(
@@ -182,7 +169,6 @@ public sealed interface AgentAnswer
       @Nullable Encryption encryption,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> ended)
       implements AgentAnswer {
-    /** Copies the lists. */
     public PathsClosed {
       ended = ended == null ? List.of() : List.copyOf(ended);
       heard = List.copyOf(heard);
@@ -190,16 +176,15 @@ public sealed interface AgentAnswer
   }
 
   /**
-   * What the kernel holds of a network.
+   * The kernel's forwarding state for one overlay network.
    *
-   * @param runs whether a running container has the address that was asked for
-   * @param connected whether the device to other nodes is there and up
-   * @param backends the addresses that replace the virtual IP
-   * @param nodes the address of the node behind which each address is
+   * @param runs whether a running container has the requested address
+   * @param connected whether the network device to other nodes exists and is up
+   * @param backends the addresses to which the virtual IP is balanced
+   * @param nodes for each container address, the address of the node that hosts it
    */
   record Routes(boolean runs, boolean connected, List<String> backends, Map<String, String> nodes)
       implements AgentAnswer {
-    /** Copies the collections. */
     public Routes {
       backends = List.copyOf(backends);
       nodes = Immutable.sortedOrEmpty(nodes);
@@ -210,7 +195,7 @@ public sealed interface AgentAnswer
    * Where connections to a published port go.
    *
    * @param here the addresses of tasks on this node
-   * @param nodes the numbers of other nodes that run tasks
+   * @param nodes the routing mesh numbers of the other nodes that run tasks
    * @param withoutAddress whether the node has none of the addresses on which the port is published
    */
   record PortRoutes(
@@ -218,7 +203,6 @@ public sealed interface AgentAnswer
       List<Integer> nodes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withoutAddress)
       implements AgentAnswer {
-    /** Copies the lists. */
     public PortRoutes {
       here = List.copyOf(here);
       nodes = List.copyOf(nodes);
@@ -228,23 +212,22 @@ public sealed interface AgentAnswer
   /**
    * Whether a node can take part in encrypted networks.
    *
-   * @param missing what it lacks to encrypt, in words; empty if nothing
-   * @param heard the ids of the nodes whose packets reach its port for encrypted ones
+   * @param missing describes what the node is missing for encryption; empty if nothing
+   * @param heard the IDs of the nodes whose packets reach its port for encrypted traffic
    */
   record Encryption(String missing, List<String> heard) {
-    /** Copies the list. */
     public Encryption {
       heard = List.copyOf(heard);
     }
   }
 
   /**
-   * The way to another node.
+   * The probe results for the network path to another node.
    *
    * @param answered whether most small packets got an answer
-   * @param largest the size of the largest packet that arrived whole, in bytes; 0 if only packets
-   *     arrived whose checksums the network card has not touched
-   * @param transfers whether a longer transfer over TCP came to its end
+   * @param largest the size of the largest packet that arrived intact, in bytes; 0 if the only
+   *     packets that arrived were those whose checksums are not offloaded to the network card
+   * @param transfers whether a longer TCP transfer completed
    */
   record Path(boolean answered, int largest, boolean transfers) {}
 }

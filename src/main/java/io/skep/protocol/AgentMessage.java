@@ -10,12 +10,12 @@ public interface AgentMessage {
   /**
    * Tasks that are assigned to the node.
    *
-   * @param term the term of the leader; agents ignore older ones
+   * @param term the leader's Raft term; agents ignore messages of older terms
    * @param generation counts the messages of this kind to the node; agents ignore older ones
    * @param complete whether these are all tasks of the node, so that it must remove any others
    * @param tasks the new or changed tasks
    * @param dropped removed tasks; the agent stops and removes what is left of them
-   * @param position null from leaders of earlier releases
+   * @param position the end of the leader's log; null from leaders of earlier releases
    */
   record Assignments(
       long term,
@@ -25,7 +25,6 @@ public interface AgentMessage {
       List<TaskId> dropped,
       @Nullable LogPosition position)
       implements AgentMessage {
-    /** Without a position. */
     public Assignments(
         long term,
         long generation,
@@ -35,7 +34,6 @@ public interface AgentMessage {
       this(term, generation, complete, tasks, dropped, null);
     }
 
-    /** Copies the lists. */
     public Assignments {
       tasks = List.copyOf(tasks);
       dropped = List.copyOf(dropped);
@@ -43,19 +41,19 @@ public interface AgentMessage {
   }
 
   /**
-   * What the node must know of the swarm's networks. The first one of a session is complete, and
-   * comes before the tasks that need it.
+   * The state of the swarm's networks, or a change to it. The first update of a session is
+   * complete, and precedes the tasks that need it.
    */
   record Networks(NetworkUpdate update) implements AgentMessage {}
 
   /**
-   * A question, answered by a {@link DispatcherMessage.Answer} with the same id. It does not depend
-   * on a registration.
+   * A request, answered by a {@link DispatcherMessage.Answer} with the same id. The agent need not
+   * be registered.
    */
   record Ask(long id, AgentQuestion question, ActorRef<? super DispatcherMessage.Answer> replyTo)
       implements AgentMessage {}
 
-  /** What the agent sends at intervals should have this pace from now on. */
+  /** The agent must slow its periodic messages by this factor, which grows with swarm size. */
   record Paced(Frame.Pace pace) implements AgentMessage {}
 
   /** The reports of this batch are stored, and the agent need not repeat them. */
@@ -66,8 +64,8 @@ public interface AgentMessage {
 
   /**
    * The dispatcher has no session with this agent, which must register again. The agent ignores
-   * this if it has received a newer {@link Dispatched} since: it would return to a leader that is
-   * gone.
+   * this message if it has since received a newer {@link Dispatched}, because it would otherwise
+   * return to a former leader.
    */
   record Again(ActorRef<DispatcherMessage> dispatcher) implements AgentMessage {}
 }

@@ -13,8 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a manager asks a node; answered by an {@link AgentAnswer}. The names on the wire never
- * change.
+ * A request from the leader to a node, about its images, volumes, containers, resource usage or
+ * networks. It is sent as JSON and answered by an {@link AgentAnswer}. The type names on the wire
+ * never change.
+ *
+ * <p>"Format N" is the compatibility level that a request needs, which rises with Skep's releases.
+ * A "move" copies local volumes to another node in several passes. To "set aside" a volume is to
+ * keep its data under a backup name, as an "old copy".
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "q")
 @JsonSubTypes({
@@ -48,18 +53,17 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface AgentQuestion {
 
-  /** A question that gets either an answer of one type, or {@link AgentAnswer.Unable}. */
+  /** A request that gets either a response of one known type, or {@link AgentAnswer.Unable}. */
   sealed interface Typed<A extends AgentAnswer> extends AgentQuestion {
-    /** Returns that type. */
     Class<A> answerType();
   }
 
   /**
-   * Stop a container of a Compose project, give it a restart policy, and start it; in this order.
-   * Only asked in a swarm of format 4.
+   * Stops a container of a Compose project, sets its restart policy, and starts it, in this order
+   * and as far as requested. Needs swarm format 4.
    *
-   * @param version the index of the event behind the order; a node obeys each once, and no older
-   * @param awaitsHealth whether to answer only once its health check has a result
+   * @param version the log index of the causing event; a node runs each version once, and no older
+   * @param awaitsHealth whether to answer only once the container's health check has a result
    */
   record ChangeContainer(
       String container,
@@ -75,17 +79,16 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** What a node does with its local volumes for a move. Only asked in a swarm of format 4. */
+  /** A request that concerns the local volumes of a move. Needs swarm format 4. */
   sealed interface AboutMove extends AgentQuestion {}
 
   /**
-   * What is in these local volumes, who mounts them, and how much room is there?
+   * Asks for the contents and users of local volumes, and for the free disk space.
    *
    * @param sizes whether to count bytes and files, which takes as long as {@code du}
    */
   record SurveyVolumes(List<String> volumes, boolean sizes)
       implements AboutMove, Typed<AgentAnswer.Surveyed> {
-    /** Copies the list. */
     public SurveyVolumes {
       volumes = List.copyOf(volumes);
     }
@@ -97,14 +100,13 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Give the copies that the last pass of a move has staged their real names. What the node has
-   * under those names is set aside.
+   * Gives the copies that the last pass of a move has staged their real names. Existing volumes
+   * with those names are set aside.
    *
-   * @param version the index of the event behind the order
+   * @param version the log index of the causing event
    */
   record AdoptVolumes(String move, long version, List<String> volumes)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
-    /** Copies the list. */
     public AdoptVolumes {
       volumes = List.copyOf(volumes);
     }
@@ -116,15 +118,14 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Keep the data of volumes that have moved away under other names.
+   * Sets aside the volumes that have moved away from this node.
    *
-   * @param version the index of the event behind the order; data that a later event has brought
-   *     here stay in place
-   * @param to the host name of the node that has them now
+   * @param version the log index of the causing event; data that a later event has brought to this
+   *     node stays in place
+   * @param to the host name of the node that has the volumes now
    */
   record SetVolumesAside(String move, long version, List<String> volumes, String to)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
-    /** Copies the list. */
     public SetVolumesAside {
       volumes = List.copyOf(volumes);
     }
@@ -136,16 +137,15 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Delete what an abandoned move has staged, set aside what it has adopted, and take no more
-   * passes of it.
+   * Cleans up after an aborted move: deletes its staged copies, sets aside its adopted volumes, and
+   * refuses further passes.
    *
-   * @param version the index of the event behind the order
-   * @param keep the volumes that the old node was not seen to have, whose staged copies are kept
+   * @param version the log index of the causing event
+   * @param keep the volumes whose staged copies stay, because the source was not seen to have them
    */
   record DiscardVolumes(
       String move, long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> keep)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
-    /** Takes an absent list as empty. */
     public DiscardVolumes {
       keep = keep == null ? List.of() : List.copyOf(keep);
     }
@@ -156,32 +156,25 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Remove an old copy, with the ended tasks that hold it. Only asked in a swarm of format 5. */
+  /** Removes an old copy, with the ended tasks that still mount it. Needs swarm format 5. */
   record RemoveCopy(String volume) implements AboutMove {}
 
   /**
-   * Give an old copy the name of its volume again, and set aside what has that name now. Only asked
-   * in a swarm of format 5.
+   * Renames an old copy back to its volume's name, and sets aside the volume that has that name
+   * now. Needs swarm format 5.
    *
-   * @param token letters and digits for the name of what is set aside
+   * @param token letters and digits for the backup name of the volume that is set aside
    */
   record RestoreCopy(String copy, String volume, String token) implements AboutMove {}
 
-  /**
-   * These are all recorded volumes of the node; what does it have of them? Nodes before format 5
-   * are not asked.
-   */
+  /** Lists all volumes recorded for the node, and asks for their state. Needs node format 5. */
   record CheckVolumes(List<ExpectedVolume> volumes) implements AgentQuestion {
-    /** Copies the list. */
     public CheckVolumes {
       volumes = List.copyOf(volumes);
     }
   }
 
-  /**
-   * Take part in a transfer, or go on with it, and say how far it is. Only asked in a swarm of
-   * format 4.
-   */
+  /** Starts or continues one end of a transfer, and asks for progress. Needs swarm format 4. */
   record Transfer(Ticket ticket, boolean sends, Cargo cargo)
       implements Typed<AgentAnswer.Transferred> {
     @Override
@@ -190,7 +183,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** End the transfer whose ticket has this id. */
+  /** Cancels the transfer whose ticket has this id. */
   record CancelTransfer(String id) implements Typed<AgentAnswer.Done> {
     @Override
     public Class<AgentAnswer.Done> answerType() {
@@ -198,21 +191,17 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Which of these things does the host have? Nodes before format 4 are not asked. */
+  /** Asks which volumes, paths, containers and ports the host has. Needs node format 4. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}
 
-  /** Delete what the host keeps for its way back to Docker Swarm. Not asked before format 4. */
+  /** Deletes what the host keeps for a rollback to Docker Swarm. Needs format 4. */
   record FinishMigration() implements AgentQuestion {}
 
-  /**
-   * What has a failed task written last? Only asked in a swarm of format 3.
-   *
-   * @param container the name of its container
-   */
+  /** Asks for the last output of a failed task, by container name. Needs swarm format 3. */
   record ReadOutput(TaskId task, String container) implements AgentQuestion {}
 
   /**
-   * Pull an image that a task will need soon. Only asked in a swarm of format 3.
+   * Pulls an image that a task will need soon. Needs swarm format 3.
    *
    * @param auth null if the registry needs no credentials; the agent never stores them
    */
@@ -223,9 +212,8 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Which images do these names mean on the node? Nodes before format 4 are not asked. */
+  /** Asks which local images these names refer to. Needs node format 4. */
   record FindImages(List<String> names) implements Typed<AgentAnswer.Images> {
-    /** Copies the list. */
     public FindImages {
       names = List.copyOf(names);
     }
@@ -236,7 +224,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Could the node pull this image? Nodes before format 4 are not asked. */
+  /** Asks whether the node could pull this image. Needs node format 4. */
   record AskRegistry(String image, @Nullable RegistryAuth auth)
       implements Typed<AgentAnswer.RegistrySaid> {
     @Override
@@ -246,10 +234,10 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Keep this image if you have it under its name, and let the tasks go on that wait for it. Only
-   * asked in a swarm of format 4.
+   * Retains the image if the node has it under its name, and lets the tasks that wait for it
+   * proceed. Needs swarm format 4.
    *
-   * @param failure why it cannot be sent, with which those tasks fail; empty while it may come
+   * @param failure why the image cannot be sent, which fails those tasks; empty while it may come
    */
   record KeepImage(PinnedImage image, String failure) implements Typed<AgentAnswer.Pulled> {
     @Override
@@ -259,15 +247,14 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Mount an attached volume, and let these tasks start with it. Only nodes with its driver are
-   * asked.
+   * Mounts an attached cluster volume, and lets these tasks start with it. Sent only to nodes that
+   * have the volume's driver.
    *
-   * @param version the volume's last event; a node refuses a question that is older than another
-   * @param writers those of the tasks that write
+   * @param version the log index of the volume's last event; a node refuses outdated requests
+   * @param writers the tasks that write to the volume
    */
   record MountVolume(VolumeHandle volume, long version, List<TaskId> tasks, List<TaskId> writers)
       implements AgentQuestion {
-    /** Copies the lists. */
     public MountVolume {
       writers = List.copyOf(writers);
       tasks = List.copyOf(tasks);
@@ -275,127 +262,114 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Confirm that tasks do not use a volume, and never will.
+   * Asks the node to confirm that tasks do not use a cluster volume, and never will.
    *
    * @param version as in {@link MountVolume}
-   * @param tasks empty for all; then the volume is unmounted too
-   * @param writer whether one of the tasks has written
-   * @param holder the node that has had the volume: the asked one, or an earlier one of its host
+   * @param tasks empty for all tasks; then the volume is unmounted too
+   * @param writer whether one of the tasks had write access
+   * @param holder the node that had the volume: the receiver, or an earlier node on the same host
    */
   record UnmountVolume(
       VolumeHandle volume, long version, List<TaskId> tasks, boolean writer, NodeId holder)
       implements AgentQuestion {
-    /** Copies the list. */
     public UnmountVolume {
       tasks = List.copyOf(tasks);
     }
   }
 
   /**
-   * Get ready to receive probes from these nodes, over the way that containers' packets take.
+   * Starts a network check: prepares to receive probes over the path of overlay traffic.
    *
-   * @param port the UDP port that carries them
+   * @param port the UDP port that carries the probes
    * @param mtu the size of the largest packet that must pass, in bytes
-   * @param nodes all that take part, with the asked one
-   * @param scope null to try the ways between the hosts
+   * @param nodes all nodes that take part, including the receiver
+   * @param scope null to probe the paths between the hosts
    */
   record OpenPaths(int port, int mtu, List<Peer> nodes, @Nullable Scope scope)
       implements AgentQuestion {
-    /** What else is tried. */
+    /** Variants of the check. */
     public enum Scope {
-      /** The ways to tasks too; nodes before format 4 leave these out. */
+      /** Also probes the paths to tasks; nodes before format 4 skip those. */
       TASKS,
       /**
-       * Only the size of the packets that pass between the hosts, beside any other check. The node
-       * reports a loss as its condition. Only asked in a swarm of format 4.
+       * Probes only the packet size between hosts, and may run alongside another check. The node
+       * reports lost packets as a node condition. Needs swarm format 4.
        */
       SIZES
     }
 
-    /** Copies the list. */
     public OpenPaths {
       nodes = List.copyOf(nodes);
     }
   }
 
-  /**
-   * Send probes to these nodes and tasks, which are ready.
-   *
-   * @param check the number from {@link AgentAnswer.PathsOpen}
-   */
+  /** Sends probes to these nodes and tasks; {@code check} is from the {@link OpenPaths} reply. */
   record TryPaths(
       long check, List<String> to, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
       implements AgentQuestion {
-    /** Copies the lists. */
     public TryPaths {
       tasks = tasks == null ? List.of() : List.copyOf(tasks);
       to = List.copyOf(to);
     }
   }
 
-  /**
-   * Say who was heard, and remove what was made for the probes.
-   *
-   * @param check the number from {@link AgentAnswer.PathsOpen}
-   */
+  /** Ends the check: reports whose probes arrived, and removes what was set up for them. */
   record ClosePaths(long check) implements AgentQuestion {}
 
   /**
-   * Where does the kernel send what a container sends?
+   * Asks where the kernel forwards a container's packets.
    *
    * @param vxlan the VXLAN network identifier of the network
-   * @param container the container's IPv4 address in it
-   * @param virtualIp that of a service; empty for none
-   * @param addresses those of containers in this network
+   * @param container the container's IPv4 address in the network
+   * @param virtualIp the virtual IP of a service to look up; empty for none
+   * @param addresses the container addresses to look up
    */
   record ReadRoutes(long vxlan, String container, String virtualIp, List<String> addresses)
       implements AgentQuestion {
-    /** Copies the list. */
     public ReadRoutes {
       addresses = List.copyOf(addresses);
     }
   }
 
   /**
-   * Where does the kernel send connections to a port that is published in the routing mesh?
+   * Asks where the kernel forwards connections to a port published in the routing mesh.
    *
-   * @param blocks the subnets on which it is published; empty for all addresses
+   * @param blocks the subnets on which the port is published; empty for all addresses
    */
   record ReadPort(
       String protocol, long port, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> blocks)
       implements AgentQuestion {
-    /** Takes an absent list as empty. */
     public ReadPort {
       blocks = blocks == null ? List.of() : List.copyOf(blocks);
     }
   }
 
   /**
-   * What on the host is in the way of the swarm's networks? Nodes before format 3 are not asked.
+   * Asks what on the host, such as a firewall, obstructs swarm networks. Needs node format 3.
    *
-   * @param address where the node takes the traffic of overlay networks; empty if not known
-   * @param unheard other nodes whose probes have not arrived here
+   * @param address the node's address for overlay traffic; empty if unknown
+   * @param unheard other nodes whose probes have not arrived at this node
    */
   record ReadHost(String address, List<Sender> unheard) implements AgentQuestion {
-    /** Copies the list. */
     public ReadHost {
       unheard = List.copyOf(unheard);
     }
   }
 
   /**
-   * What have tasks used lately? Nodes before format 3 are not asked. Times are in milliseconds.
+   * Asks for the recent CPU and memory usage of tasks as time series. Times are in milliseconds.
+   * Needs node format 3.
    *
-   * @param services the ids of those that get series of their own
-   * @param slots for how many of their slots to give a series; 0 for one series a service, and one
-   *     for all others
-   * @param now the manager's time
-   * @param end that of the last step
+   * @param services the IDs of the services that get their own series
+   * @param slots how many slots of each get a series; 0 for one series per service, and one for all
+   *     other services
+   * @param now the manager's current time
+   * @param end the end time of the last step
    * @param points the number of steps
    */
   record ReadUsage(List<String> services, int slots, long now, long end, long step, int points)
       implements AgentQuestion {
-    /** Copies the list, and bounds the size of the answer. */
+    /** Copies the list, and bounds the size of the response. */
     public ReadUsage {
       services = List.copyOf(services);
       step = Math.clamp(step, 1, 3_600_000);
@@ -403,7 +377,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** How busy and how full is the host? Only asked in a swarm of format 4. */
+  /** Asks for the host's load, memory and disk usage. Needs swarm format 4. */
   record ReadLoad() implements AgentQuestion {}
 
   /** The address of another node, and the UDP port to which it sends. */

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the agents of nodes; for the leader. */
+/** Sends the leader's requests to the agents of nodes. */
 public interface AgentQuestions {
-  /** For a manager without agents: none answers. */
+  /** For a manager without agents: no request is answered. */
   AgentQuestions NONE = (_, _, _) -> CompletableFuture.completedStage(Optional.empty());
 
-  /** Returns the node's answer; empty if there is none within the limit. Never fails. */
+  /** Returns the node's response; empty if none arrives within the timeout. Never fails. */
   CompletionStage<Optional<AgentAnswer>> ask(NodeId node, AgentQuestion question, Duration limit);
 }

@@ -14,13 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task as it is assigned to a node.
+ * A task as the leader sends it to the node that must run it.
  *
  * @param desired the desired state; at READY the agent prepares the task and waits
  * @param status the last status that the managers know
- * @param causeIndex the event that caused the assignment; the agent returns it with its reports
+ * @param causeIndex the log index of the event that caused the assignment; reports repeat it
  * @param registryAuth the registry credentials for the image; the agent never stores them
- * @param surroundings what the task depends on; null if the manager did not send it
+ * @param surroundings the task's dependencies; null if the manager did not send them
  */
 public record AssignedTask(
     TaskId id,
@@ -37,13 +37,12 @@ public record AssignedTask(
     long causeIndex,
     @Nullable RegistryAuth registryAuth,
     @Nullable TaskDependencies surroundings) {
-  /** Copies the collections. */
   public AssignedTask {
     serviceLabels = Immutable.sortedOrEmpty(serviceLabels);
     resources = Immutable.list(resources);
   }
 
-  /** A task whose image needs no credentials. */
+  /** Creates a task without registry credentials and dependencies. */
   public AssignedTask(
       TaskId id,
       ServiceId serviceId,
@@ -74,7 +73,6 @@ public record AssignedTask(
         null);
   }
 
-  /** Returns the same task with these registry credentials; null for none. */
   public AssignedTask withRegistryAuth(@Nullable RegistryAuth auth) {
     return new AssignedTask(
         id,
@@ -93,7 +91,6 @@ public record AssignedTask(
         surroundings);
   }
 
-  /** Returns the same task with these dependencies. */
   public AssignedTask in(@Nullable TaskDependencies others) {
     return new AssignedTask(
         id,
@@ -117,7 +114,6 @@ public record AssignedTask(
     return surroundings == null ? TaskDependencies.NONE : surroundings;
   }
 
-  /** Returns the same task with another desired state. */
   public AssignedTask desiring(TaskState other) {
     return new AssignedTask(
         id,

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Assembles assignments from their parts. Not thread-safe; belongs to one session. */
+/** Reassembles a node's task assignments from several frames. Not thread-safe. */
 public final class AssignmentAssembler {
-  /** The maximum number of tasks in an assignment; far more than an engine can run. */
+  /** Far more tasks than an engine can run. */
   private static final int MOST = 200_000;
 
   private final List<AssignedTask> tasks = new ArrayList<>();

@@ -10,16 +10,14 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes small parts from threads that may block, and passes them to a stream. It joins those that
- * follow each other closely, so a part costs no change of threads. Thread-safe.
+ * Passes small chunks of bytes from blocking writer threads to a Pekko stream. Chunks that arrive
+ * close together are joined, so that not each one costs a thread switch. Thread-safe.
  */
 public final class ByteBatches {
-  /** Writers wait while so many bytes do. */
+  /** Writers block while this many bytes are buffered. */
   private static final int MOST_BYTES = 64 << 10;
 
-  /**
-   * After a small batch, so that a stream that keeps up with its writer does not get single parts.
-   */
+  /** Waits after a small batch, so that chunks are joined even if the consumer is fast. */
   private static final Executor PAUSE =
       CompletableFuture.delayedExecutor(4, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -34,13 +32,13 @@ public final class ByteBatches {
     out.watchCompletion().whenComplete((_, _) -> ended());
   }
 
-  /** Returns a stream of what is added to its materialized value. */
+  /** Returns a source that emits the bytes added to its materialized value. */
   public static Source<ByteString, ByteBatches> source() {
     return Source.<ByteString>queue(1, OverflowStrategy.backpressure())
         .mapMaterializedValue(ByteBatches::new);
   }
 
-  /** Adds a part; blocks until there is room. Returns at once if the stream has ended. */
+  /** Adds a chunk; blocks while the buffer is full. Does nothing if the stream has ended. */
   public void add(ByteString part) {
     synchronized (this) {
       try {
@@ -58,7 +56,7 @@ public final class ByteBatches {
     offer();
   }
 
-  /** Ends the stream after what was added. */
+  /** Completes the stream after the buffered bytes. */
   public void complete() {
     synchronized (this) {
       isComplete = true;

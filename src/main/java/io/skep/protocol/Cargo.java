@@ -3,7 +3,7 @@ package io.skep.protocol;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** What one node sends to another. The names on the wire never change. */
+/** The content of a node-to-node transfer: an image or volumes. Wire names never change. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "c")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = VolumeCargo.class, name = "volumes"),
@@ -11,8 +11,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 })
 public interface Cargo {
   /**
-   * Names the place that the receiver writes to. Before it begins, a node ends every earlier
-   * transfer to the same place.
+   * Returns a key for the destination on the receiver. Before a transfer begins, the receiver ends
+   * every earlier transfer with the same key.
    */
   String place();
 }

@@ -9,23 +9,22 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** The messages from an agent to the dispatcher. */
+/** The messages from a node's agent to the leader's dispatcher, which assigns it tasks. */
 public interface DispatcherMessage {
   /**
    * Opens a session; answered by a complete {@link AgentMessage.Assignments}.
    *
-   * @param lacking tasks whose containers need their secrets and configs again, as these were only
-   *     in the node's memory and are lost
+   * @param lacking tasks whose containers need their secrets and configs again, because the node
+   *     kept them only in memory and has lost them
    */
   record Register(
       NodeId node, NodeDescription description, List<TaskId> lacking, ActorRef<AgentMessage> agent)
       implements DispatcherMessage {
-    /** Copies the list. */
     public Register {
       lacking = List.copyOf(lacking);
     }
 
-    /** A registration that needs no payloads again. */
+    /** Creates a registration of a node that has lost no secrets or configs. */
     public Register(NodeId node, NodeDescription description, ActorRef<AgentMessage> agent) {
       this(node, description, List.of(), agent);
     }
@@ -34,12 +33,9 @@ public interface DispatcherMessage {
   /** The node's description has changed. */
   record Describe(NodeId node, NodeDescription description) implements DispatcherMessage {}
 
-  /**
-   * Reports on tasks; answered by {@link AgentMessage.ReportsStored} once they are in the journal.
-   */
+  /** Task status reports; answered by {@link AgentMessage.ReportsStored} once stored. */
   record Reports(NodeId node, long batch, List<TaskReport> reports, ActorRef<AgentMessage> agent)
       implements DispatcherMessage {
-    /** Copies the list. */
     public Reports {
       reports = List.copyOf(reports);
     }
@@ -49,8 +45,8 @@ public interface DispatcherMessage {
    * The node is alive. There is no answer, except {@link AgentMessage.Again} if the dispatcher has
    * no session with this agent.
    *
-   * @param at the time by the node's clock; null from a version that does not send it
-   * @param conditions all that the node has now
+   * @param at the time by the node's clock; null from a release that does not send it
+   * @param conditions all current faults of the node, such as a full disk
    */
   record Heartbeat(
       NodeId node,
@@ -58,7 +54,6 @@ public interface DispatcherMessage {
       @Nullable Instant at,
       List<NodeCondition> conditions)
       implements DispatcherMessage {
-    /** Copies the list. */
     public Heartbeat {
       conditions = List.copyOf(conditions);
     }
@@ -70,26 +65,24 @@ public interface DispatcherMessage {
   }
 
   /**
-   * The conditions of a node that sends no heartbeats, such as one that cannot register without its
-   * engine. This is no sign of life, and needs no registration.
+   * The faults of a node that sends no heartbeats, such as one that cannot register because its
+   * engine is down. Does not count as a sign of life, and needs no registration.
    */
   record Unwell(NodeId node, List<NodeCondition> conditions) implements DispatcherMessage {
-    /** Copies the list. */
     public Unwell {
       conditions = List.copyOf(conditions);
     }
   }
 
   /**
-   * The node's kernel is in line with the networks of this version.
+   * The node has applied this version of the network state to its kernel.
    *
-   * @param version that of a {@link NetworkUpdate}
-   * @param repairs what somebody else had changed and was corrected, in words
+   * @param version the version of a {@link NetworkUpdate}
+   * @param repairs describes the settings that another program had changed and the agent restored
    */
   record NetworksApplied(
       NodeId node, long version, List<String> repairs, ActorRef<AgentMessage> agent)
       implements DispatcherMessage {
-    /** Copies the list. */
     public NetworksApplied {
       repairs = List.copyOf(repairs);
     }
@@ -99,9 +92,9 @@ public interface DispatcherMessage {
   record Answer(long id, AgentAnswer answer) implements DispatcherMessage {}
 
   /**
-   * The node is about to leave the swarm and stops its tasks; {@link Leave} follows. The node is
-   * not down before that, since replacements do not wait for tasks on a node that is down: they
-   * would run at the same time.
+   * The node is about to leave the swarm and is stopping its tasks; {@link Leave} follows. Until
+   * then the node is not marked down, because replacements do not wait for the tasks of a down
+   * node, and both would run at the same time.
    */
   record Leaving(NodeId node) implements DispatcherMessage {}
 

@@ -4,22 +4,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the drivers of a task's secrets have got. The agent decides what follows from it, as only
- * it knows whether the container has its files already.
+ * The state of fetching a task's secrets from secret driver plugins. The agent decides how to
+ * react, because only it knows whether the container already has the secret files.
  *
- * @param supplied the payloads that came from drivers, as {@code secret|ID}; empty until all came
+ * @param supplied the secrets from drivers, as {@code secret|ID}; empty until all have arrived
  * @param failure why a secret has no value; null if none has failed
  */
 public record DriverSupply(List<String> supplied, @Nullable String failure) {
-  /** The leader has asked, and assigns the task again when it has the answers. */
+  /** The leader has called the drivers, and sends the task again when they have answered. */
   public static final DriverSupply AWAITED = new DriverSupply(List.of(), null);
 
-  /** Copies the list. */
   public DriverSupply {
     supplied = List.copyOf(supplied);
   }
 
-  /** Whether the answers are still to come. */
+  /** Whether the drivers have not answered yet. */
   public boolean awaited() {
     return supplied.isEmpty() && failure == null;
   }

@@ -17,9 +17,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between an agent and a manager, in the format of the wire: JSON, where {@code t} is one
- * of the names below. For compatibility these names never change; fields may be added, and
- * receivers ignore those that they do not know.
+ * A message between an agent and a manager, in the wire format: JSON, where {@code t} is one of the
+ * names below. For compatibility these names never change; fields may be added, and receivers
+ * ignore unknown fields.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "t")
 @JsonSubTypes({
@@ -51,14 +51,13 @@ public sealed interface Frame {
   /**
    * From the agent: opens the session, and requests all assignments.
    *
-   * @param lacking see {@link DispatcherMessage.Register}
+   * @param lacking tasks whose secrets and configs the node has lost; older agents do not send it
    */
   record Register(
       NodeId node,
       NodeDescription description,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskId> lacking)
       implements Frame {
-    /** Copies the list, which older agents do not send. */
     public Register {
       lacking = lacking == null ? List.of() : List.copyOf(lacking);
     }
@@ -70,37 +69,34 @@ public sealed interface Frame {
   /**
    * From either side, about once a second: a heartbeat.
    *
-   * @param well whether it counts as a sign of life of the node
-   * @param at the time by the node's clock; null from a node that is not well
-   * @param conditions what the node cannot do; none from earlier releases
+   * @param well whether the node is healthy, so that the heartbeat counts as a sign of life
+   * @param at the time by the node's clock; null from a node that is not healthy
+   * @param conditions the node's faults, such as a full disk; none from earlier releases
    */
   record Heartbeat(
       boolean well,
       @Nullable Instant at,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NodeCondition> conditions)
       implements Frame {
-    /** Copies the list. */
     public Heartbeat {
       conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
-    /** A heartbeat without conditions. */
     public Heartbeat(boolean well, @Nullable Instant at) {
       this(well, at, List.of());
     }
 
-    /** A heartbeat without the time. */
     public Heartbeat(boolean well) {
       this(well, null);
     }
   }
 
   /**
-   * From the manager: heartbeats are this many times rarer from now on, and the timeouts for them
-   * as much longer. The agent confirms with the same frame; only then does the manager send fewer
-   * itself. A session begins with {@link #NORMAL}.
+   * From the manager: multiply the heartbeat interval and its timeouts by this factor. The agent
+   * confirms with the same frame; only then does the manager slow its own heartbeats. A session
+   * begins with {@link #NORMAL}.
    *
-   * @param factor from 1 to 32; other values become the nearest of these
+   * @param factor clamped to the range from 1 to 32
    */
   record Pace(int factor) implements Frame {
     private static final int NODES_PER_STEP = 100;
@@ -109,14 +105,13 @@ public sealed interface Frame {
     /** The pace of swarms with up to 100 nodes. */
     public static final Pace NORMAL = new Pace(1);
 
-    /** Applies the bounds. */
     public Pace {
       factor = Math.clamp(factor, 1, SLOWEST);
     }
 
     /**
-     * The pace at which this many nodes send no more heartbeats than 100 normally do, or the
-     * slowest. It doubles at each change, as a change costs messages to all nodes.
+     * Returns the pace at which this many nodes send no more heartbeats than 100 normally do, up to
+     * the maximum factor. It is a power of two, because each change costs a message to all nodes.
      */
     public static Pace of(int nodes) {
       return new Pace(
@@ -124,8 +119,8 @@ public sealed interface Frame {
     }
 
     /**
-     * Starts a periodic timer at this pace, or replaces it. It first fires at a random time within
-     * the interval, as all nodes change their pace together.
+     * Starts or replaces a periodic timer at this pace. It first fires at a random time within the
+     * interval, because all nodes change their pace together.
      */
     public <M> void repeat(TimerScheduler<M> timers, M message, Duration normal) {
       Duration interval = times(normal);
@@ -133,7 +128,7 @@ public sealed interface Frame {
       timers.startTimerWithFixedDelay(message, message, first, interval);
     }
 
-    /** Returns an interval or a timeout at this pace. */
+    /** Scales an interval or a timeout by the factor. */
     public Duration times(Duration normal) {
       return Duration.ofNanos(normal.toNanos() * factor);
     }
@@ -141,7 +136,6 @@ public sealed interface Frame {
 
   /** From the agent: task reports, repeated until {@link Stored} confirms them. */
   record Reports(long batch, List<TaskReport> reports) implements Frame {
-    /** Copies the list. */
     public Reports {
       reports = List.copyOf(reports);
     }
@@ -172,7 +166,6 @@ public sealed interface Frame {
       List<TaskId> dropped,
       @Nullable LogPosition position)
       implements Frame {
-    /** Copies the lists. */
     public Assign {
       tasks = List.copyOf(tasks);
       dropped = List.copyOf(dropped);
@@ -182,11 +175,10 @@ public sealed interface Frame {
   /** From the manager: a part of a {@link NetworkUpdate}. */
   record Networks(NetworkUpdate update) implements Frame {}
 
-  /** From the agent: see {@link DispatcherMessage.NetworksApplied}. */
+  /** From the agent: it has applied this network version; see {@link DispatcherMessage}. */
   record NetworksApplied(
       long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> repairs)
       implements Frame {
-    /** Copies the list. */
     public NetworksApplied {
       repairs = repairs == null ? List.of() : List.copyOf(repairs);
     }
@@ -199,16 +191,16 @@ public sealed interface Frame {
   record Again() implements Frame {}
 
   /**
-   * From the manager: the managers and the leader. This is the first frame of a session, and is
-   * repeated on changes. Only the leader accepts registrations, so the agent must connect to it.
+   * From a manager: the list of managers and the leader. This is the first frame of a session, and
+   * is repeated on changes. Only the leader accepts registrations, so the agent must connect to it.
    *
-   * @param term the term of the leader; ignored if a later one is known
-   * @param leader the leader's control address, host:port; null while there is none
-   * @param gossip the leader's gossip address, host:port, if the leader itself sends this to a node
-   *     of its own cell; else null
+   * @param term the leader's Raft term; the frame is ignored if a later term is known
+   * @param leader the leader's control address, host:port; null while there is no leader
+   * @param gossip the leader's gossip address, host:port, if the leader itself sends this frame to
+   *     a node of its own {@link Cell}; else null
    * @param managers the control addresses of all managers, host:port
-   * @param ids their node ids by address, only to be shown; earlier releases send none
-   * @param defaults the format of the release whose defaults the swarm has; 0 if it is not known
+   * @param ids the managers' node IDs by address, for display only; earlier releases send none
+   * @param defaults the format number of the release whose defaults the swarm uses; 0 if unknown
    */
   record Managers(
       long term,
@@ -218,13 +210,11 @@ public sealed interface Frame {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> ids,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int defaults)
       implements Frame {
-    /** Copies the collections. */
     public Managers {
       managers = List.copyOf(managers);
       ids = Immutable.sortedOrEmpty(ids);
     }
 
-    /** Managers of which only the addresses are known. */
     public Managers(
         long term, @Nullable String leader, @Nullable String gossip, List<String> managers) {
       this(term, leader, gossip, managers, Map.of(), 0);
@@ -233,15 +223,14 @@ public sealed interface Frame {
 
   /**
    * From the manager: the role of this node, {@code worker} or {@code manager}, or {@link
-   * #REMOVED}. It is sent again when the swarm's spec or root CA changes, as the node may need a
-   * new certificate for the same role.
+   * #REMOVED}. It is sent again when the swarm's spec or root CA changes, because the node may need
+   * a new certificate for the same role.
    *
-   * @param policy changes whenever the node's certificate policy does, so that the node need not
-   *     ask for that otherwise; null from earlier releases
+   * @param policy a fingerprint that changes with the node's certificate policy, so that the node
+   *     need not poll the policy; null from earlier releases
    */
   record Role(String role, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String policy)
       implements Frame {
-    /** A role without a word on the policy. */
     public Role(String role) {
       this(role, null);
     }
@@ -251,42 +240,37 @@ public sealed interface Frame {
   }
 
   /**
-   * From the leader: this node gossips in another cell than the managers, and should answer with
-   * {@link Neighbours} from now on.
+   * From the leader: this node belongs to a gossip group ("cell") without the managers, and must
+   * send {@link Neighbours} from now on.
    *
-   * @param number of the cell, from 1
-   * @param seed the gossip address to join, host:port; null until a node has named its own
+   * @param number the cell's number, from 1
+   * @param seed the gossip address to join, host:port; null until a member has reported its own
    */
   record Cell(int number, @Nullable String seed) implements Frame {}
 
   /**
-   * From a manager: keep a session with every other manager too, in which the agent does not
-   * register, until the pace is normal again.
+   * From a manager: while the {@link Pace} is above normal, also keep an unregistered standby
+   * session with every other manager, for a faster failover.
    */
   record StandBy() implements Frame {}
 
   /**
-   * From the agent: what its gossip sees, sent after {@link Cell} and whenever it changes.
+   * From the agent: the state of its gossip group, sent after {@link Cell} and on each change.
    *
    * @param cell the number of the cell
-   * @param address of this node's gossip, host:port
-   * @param alone whether it reaches no other node
-   * @param missing the nodes that it has seen and does not reach any more
+   * @param address this node's gossip address, host:port
+   * @param alone whether this node reaches no other node
+   * @param missing the nodes that this node has seen before and no longer reaches
    */
   record Neighbours(int cell, String address, boolean alone, List<NodeId> missing)
       implements Frame {
-    /** Copies the list. */
     public Neighbours {
       missing = List.copyOf(missing);
     }
   }
 
-  /**
-   * From the leader: the nodes whose clocks are wrong, sent whenever they change. At the start of a
-   * session there are none.
-   */
+  /** From the leader: the nodes with skewed clocks, sent on each change; initially none. */
   record Clocks(List<Clock> apart) implements Frame {
-    /** Copies the list. */
     public Clocks {
       apart = List.copyOf(apart);
     }
@@ -296,14 +280,14 @@ public sealed interface Frame {
    * A node whose clock differs from those of most nodes.
    *
    * @param name the node's hostname
-   * @param seconds how far it is ahead; negative if it is behind
+   * @param seconds how far the clock is ahead; negative if it is behind
    */
   record Clock(NodeId node, String name, long seconds) {}
 
   /**
    * From the manager: send the log of this task to the control port, under this id.
    *
-   * @param deflate whether the manager reads {@linkplain LogProtocol#deflated deflated} pieces
+   * @param deflate whether the manager accepts {@linkplain LogProtocol#deflated compressed} records
    */
   record Logs(
       String id,
@@ -315,12 +299,12 @@ public sealed interface Frame {
   /** From the manager: stop sending this log. */
   record LogsEnd(String id) implements Frame {}
 
-  /** From the manager: a question, which an {@link Answer} with the same id answers. */
+  /** From the manager: a request, answered by an {@link Answer} with the same id. */
   record Ask(long id, AgentQuestion question) implements Frame {}
 
   /** From the agent: see {@link Ask}. */
   record Answer(long id, AgentAnswer answer) implements Frame {}
 
-  /** From the leader: connect the engine to the manager at this control address, under this id. */
+  /** From the leader: tunnel the node's Docker API to the manager at this control address. */
   record Tunnel(String id, String manager) implements Frame {}
 }

@@ -19,25 +19,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects a {@link MessageChannel} to an actor, as {@link FrameStream} does a WebSocket. */
+/**
+ * Runs a manager-agent session over a blocking {@link MessageChannel}: passes received frames to an
+ * actor and writes the actor's frames. {@link FrameStream} does the same over a WebSocket.
+ */
 public final class FrameChannel implements FrameStream.Out {
   private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
 
-  /** How many frames the actor may have without having acknowledged them. */
+  /** How many frames the actor may hold without acknowledging them. */
   private static final int AHEAD = 4;
 
-  /** A character of Java takes up to three bytes. */
+  /** A Java char takes up to three bytes in UTF-8. */
   private static final int LARGEST_BYTES = 3 * FrameCodec.LARGEST;
 
-  /** Waiting frames are written together up to this size. */
+  /** Queued frames are written together, up to this size. */
   private static final int TOGETHER_BYTES = 16 << 10;
 
   /** How long the last frames may take once the session has ended. */
   private static final long LINGER_SECONDS = 2;
 
   /**
-   * The first sessions get threads of the system. Virtual ones wait while others compute, which the
-   * short timeouts of a small swarm do not allow, and take longer to wake.
+   * The first 200 sessions get platform threads. Virtual threads wake more slowly, and wait while
+   * others compute, which the short timeouts of a small swarm do not allow.
    */
   private static final Semaphore OWN_THREADS = new Semaphore(200);
 
@@ -56,7 +59,7 @@ public final class FrameChannel implements FrameStream.Out {
     this.channel = channel;
   }
 
-  /** Starts the actor, and waits until the session ends. Closes the channel. */
+  /** Starts the actor, blocks until the session ends, and closes the channel. */
   public static <M> void run(MessageChannel channel, SessionActor<M> session) {
     boolean own = OWN_THREADS.tryAcquire();
     FrameChannel frames = new FrameChannel(channel, own ? POOL : Thread::startVirtualThread);
@@ -77,7 +80,7 @@ public final class FrameChannel implements FrameStream.Out {
     }
   }
 
-  /** Returns why the session has ended. */
+  /** Reads frames until the connection fails or closes, and returns the reason. */
   private String read(Consumer<FrameStream.Event> actor) {
     Runnable done = ahead::release;
     try {
@@ -127,7 +130,8 @@ public final class FrameChannel implements FrameStream.Out {
         channel.write(encodeSome());
       }
     } catch (IOException e) {
-      LOG.debug("cannot send a frame", e); // The reader gets what is left, and the same error.
+      // The reader still gets the remaining frames, and then the same error.
+      LOG.debug("cannot send a frame", e);
     } catch (FrameException e) {
       LOG.warn("a session ends: {}", e.getMessage());
       channel.close();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class FrameCodec {
   private static final Logger LOG = LoggerFactory.getLogger(FrameCodec.class);
 
-  /** By default each thread has buffers of its own, and each session has two threads. */
+  /** Shares Jackson's buffers, which are per thread by default; each session has two threads. */
   private static final JsonFactory SHARING_BUFFERS =
       JsonFactory.builder().recyclerPool(JsonRecyclerPools.newBoundedPool(8)).build();
 
@@ -44,16 +44,14 @@ public final class FrameCodec {
   private static final ObjectWriter WRITER = JSON.writerFor(Frame.class);
   private static final ObjectReader READER = JSON.readerFor(Frame.class);
 
-  /** The maximum length of a frame, in characters. */
   public static final int LARGEST = 16 << 20;
 
-  /** The maximum number of tasks in one part of an assignment. */
   static final int PART = 64;
 
   /** The maximum number of objects of one kind in one part of a {@link NetworkUpdate}. */
   private static final int ENTRIES = 5_000;
 
-  /** Heartbeats are all that an idle node sends, so they bypass Jackson. */
+  /** Heartbeats are all that an idle node sends, so they are coded without Jackson. */
   private static final String BEAT = "{\"t\":\"beat\",\"well\":true}";
 
   private static final String BEAT_AT = "{\"t\":\"beat\",\"well\":true,\"at\":\"";
@@ -122,7 +120,7 @@ public final class FrameCodec {
     }
   }
 
-  /** The fields without which a frame means nothing. Lists are checked as they are copied. */
+  /** Returns the fields that must not be null. Constructors check the lists when copying them. */
   private static Stream<?> required(Frame frame) {
     return switch (frame) {
       case Frame.Register each -> Stream.of(each.node(), each.description());
@@ -135,7 +133,7 @@ public final class FrameCodec {
       case Frame.Logs each -> Stream.of(each.id(), each.task(), each.options());
       case Frame.LogsEnd each -> Stream.of(each.id());
       case Frame.Tunnel each -> Stream.of(each.id(), each.manager());
-      // A question or an answer of a later release is read as null.
+      // A request or response of a later release is decoded as null.
       case Frame.Ask _, Frame.Answer _ -> Stream.empty();
       case Frame.Heartbeat _,
           Frame.Pace _,
@@ -213,9 +211,7 @@ public final class FrameCodec {
     return all.subList(Math.min(from, all.size()), Math.min(to, all.size()));
   }
 
-  /**
-   * Returns the end of the part that begins at this task, so that the payloads fit into a frame.
-   */
+  /** Returns the end index of the part that starts at {@code from}, so that it fits a frame. */
   private static int end(List<AssignedTask> tasks, int from) {
     int to = from;
     long size = 0;

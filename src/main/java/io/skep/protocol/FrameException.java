@@ -2,7 +2,7 @@ package io.skep.protocol;
 
 import java.io.Serial;
 
-/** Received data is not a valid frame, or too large for one; the session must be closed. */
+/** Data is not a valid protocol frame, or is too large; the session must be closed. */
 public final class FrameException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 

@@ -21,18 +21,17 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.typed.javadsl.ActorSink;
 
 /**
- * Connects a WebSocket to an actor. The actor receives one frame at a time, and the next one when
- * it has acknowledged the last. Frames that it sends go to a bounded queue; the session ends if
- * that is full.
+ * Runs a manager-agent session over a WebSocket by connecting it to an actor. The actor receives
+ * one frame at a time, and the next when it has acknowledged the last. Frames that it sends go to a
+ * bounded queue; the session ends if the queue is full.
  */
 public final class FrameStream {
   /**
-   * How long a WebSocket waits for its actor. A busy manager that gave up sooner would throw away
-   * the handshake, and have to do another.
+   * How long a WebSocket waits for its actor to start. Generous, because a busy manager that timed
+   * out would waste the handshake and have to repeat it.
    */
   public static final Duration OPENING = Duration.ofMinutes(1);
 
-  /** How many frames may wait to be sent. */
   static final int WAITING = 4096;
 
   private FrameStream() {}
@@ -42,23 +41,19 @@ public final class FrameStream {
     /** Sends a frame; returns false if the session has ended or the queue is full. */
     boolean send(Frame frame);
 
-    /** Ends the session after the waiting frames are sent. */
+    /** Ends the session after the queued frames are sent. */
     void end();
   }
 
   /** An event of the connection. The actor acknowledges it by running {@code done}. */
   public sealed interface Event {
-    /** The connection is open. */
     record Opened(Runnable done) implements Event {}
 
-    /** A frame was received. */
     record Received(Frame frame, Runnable done) implements Event {}
 
-    /** The connection is closed. */
     record Closed(String why) implements Event {}
   }
 
-  /** The acknowledgement of an event. */
   private enum Ack {
     ACK
   }
@@ -148,7 +143,7 @@ public final class FrameStream {
       try {
         queue.complete();
       } catch (IllegalStateException ended) {
-        // The other end was quicker, which a check before would not rule out.
+        // The other side closed first; checking beforehand would be a race.
       }
     }
   }

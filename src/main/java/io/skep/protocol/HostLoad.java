@@ -5,25 +5,23 @@ import io.skep.model.image.DiskUse;
 import java.util.List;
 
 /**
- * The answer to {@link AgentQuestion.ReadLoad}. Sizes are in bytes.
+ * A host's load, memory and disk usage: the response to {@link AgentQuestion.ReadLoad}.
  *
  * @param load the load averages of 1, 5 and 15 minutes
- * @param memoryUsed without the caches that the kernel can drop
+ * @param memoryUsed in bytes, without the caches that the kernel can drop
  */
 public record HostLoad(List<Double> load, long memoryUsed, long memoryTotal, List<Disk> disks)
     implements AgentAnswer {
   private static final int MOST_DISKS = 8;
   private static final int LONGEST_PATH = 200;
 
-  /** Bounds the lists. */
   public HostLoad {
     load = load.stream().limit(3).toList();
     disks = disks.stream().limit(MOST_DISKS).toList();
   }
 
-  /** The file system of a directory of the engine or the daemon. */
+  /** The usage of the file system that holds a directory of the engine or the daemon. */
   public record Disk(String path, DiskUse use) {
-    /** Bounds the path. */
     public Disk {
       path = PlainText.shortened(path, LONGEST_PATH);
     }

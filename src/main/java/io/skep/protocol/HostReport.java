@@ -5,16 +5,16 @@ import io.skep.protocol.AgentQuestion.Sender;
 import java.util.List;
 
 /**
- * What on a node's host is in the way of the swarm's networks; the answer to {@link
+ * What on a node's host obstructs the swarm's networks; the response to {@link
  * AgentQuestion.ReadHost}.
  *
  * @param problem why the node cannot apply its network settings; empty if it can
- * @param heldPorts the published ports that other programs keep, as in {@code 22/tcp}
- * @param blocked what its firewalls stop
- * @param closed the ports of the question that its firewalls close
- * @param unchecked why some firewalls were not probed, in words
- * @param oldNetworks the overlay networks whose gateway address the host has
- * @param restricted the published ports that its firewalls open to some clients only
+ * @param heldPorts the published ports that other programs are bound to, as in {@code 22/tcp}
+ * @param blocked the traffic that the host's firewalls block
+ * @param closed the ports named in the request that the firewalls close
+ * @param unchecked the reasons why some firewalls were not probed
+ * @param oldNetworks the overlay networks whose gateway address is on the host itself
+ * @param restricted the published ports that the firewalls open to some clients only
  */
 public record HostReport(
     String problem,
@@ -25,7 +25,6 @@ public record HostReport(
     List<OldNetwork> oldNetworks,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> restricted)
     implements AgentAnswer {
-  /** Copies the lists. */
   public HostReport {
     restricted = restricted == null ? List.of() : List.copyOf(restricted);
     heldPorts = List.copyOf(heldPorts);
@@ -36,10 +35,10 @@ public record HostReport(
   }
 
   /**
-   * Traffic that does not pass the host.
+   * Traffic that a firewall blocks.
    *
-   * @param problem which traffic, and which firewall, in words
-   * @param command the one that lets it pass; empty if none is known
+   * @param problem describes the traffic and the firewall
+   * @param command the shell command that allows the traffic; empty if none is known
    */
   public record Blocked(String problem, String command) {}
 
@@ -47,12 +46,10 @@ public record HostReport(
   public record ClosedPort(Sender sender, String command) {}
 
   /**
-   * A network with the old layout, and the names of the running containers that keep it so.
-   *
-   * @param containers those that belong to no task
+   * A network that still has its gateway on the host, as Skep 0.2.0 created it, with the names of
+   * the running tasks and standalone containers that keep it from being converted.
    */
   public record OldNetwork(String name, List<String> tasks, List<String> containers) {
-    /** Copies the lists. */
     public OldNetwork {
       tasks = List.copyOf(tasks);
       containers = List.copyOf(containers);

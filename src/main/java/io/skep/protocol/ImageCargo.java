@@ -2,9 +2,9 @@ package io.skep.protocol;
 
 import io.skep.model.image.PinnedImage;
 
-/** An image that the sender keeps. */
+/** The content of a node-to-node transfer that copies an image from the sender's engine. */
 public record ImageCargo(PinnedImage image) implements Cargo {
-  /** A node gets one image at a time, so that a layer which several share is sent once. */
+  /** One key for all images: they arrive one at a time, so that shared layers are sent once. */
   @Override
   public String place() {
     return "images";

@@ -20,7 +20,6 @@ public record LogOptions(
     @Nullable Instant until,
     long tail,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean details) {
-  /** Options without the details. */
   public LogOptions(
       boolean stdout,
       boolean stderr,

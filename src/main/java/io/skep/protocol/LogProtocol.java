@@ -14,10 +14,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a task's log between nodes. Each piece consists of its kind (0 keepalive, 1 stdout,
- * 2 stderr, 3 end, 4 other pieces in zlib's format), the time as seconds and nanoseconds, the
- * length, and the data. The end contains an error message or nothing; if it is missing, the log was
- * cut off.
+ * The binary format in which a node streams a task's log to a manager. Each record ("piece" in
+ * error messages) consists of its kind (0 keepalive, 1 stdout, 2 stderr, 3 end, 4 zlib-compressed
+ * records), the time as seconds and nanoseconds, the length, and the data. The end record contains
+ * an error message or nothing; if it is missing, the log was cut off.
  */
 public final class LogProtocol {
   private static final int HEAD = 1 + 8 + 4 + 4;
@@ -29,19 +29,17 @@ public final class LogProtocol {
   private static final byte END = 3;
   private static final byte DEFLATED = 4;
 
-  /** Only bulk is deflated, so that the size of a packet says little about a single line. */
+  /** Only large batches are compressed, so that packet sizes reveal little about single lines. */
   private static final int LEAST_DEFLATED = 8 << 10;
 
   private static final int MOST_DEFLATED = 256 << 10;
 
   private LogProtocol() {}
 
-  /** Returns a keepalive, for a quiet connection. */
   public static ByteString nothing() {
     return piece(NOTHING, Instant.EPOCH, new byte[0]);
   }
 
-  /** Encodes a line. */
   public static ByteString line(LogLine line) {
     byte kind = line.stream() == LogLine.Stream.STDERR ? STDERR : STDOUT;
     return piece(kind, line.time(), line.data());
@@ -54,7 +52,8 @@ public final class LogProtocol {
   }
 
   /**
-   * Returns whole pieces as one, if that is shorter. Text is deflated faster than it is encrypted.
+   * Compresses complete records into one, if that is shorter. This pays off because text is
+   * compressed faster than it is encrypted.
    */
   public static ByteString deflated(ByteString pieces) {
     if (pieces.size() < LEAST_DEFLATED || pieces.size() > MOST_DEFLATED) {
@@ -94,20 +93,17 @@ public final class LogProtocol {
     return ByteString.fromArrayUnsafe(bytes.array());
   }
 
-  /** Decodes a stream of pieces. Not thread-safe. */
+  /** Decodes a stream of records. Not thread-safe. */
   public static final class Reader {
     private final Consumer<LogLine> lines;
     private ByteString rest = ByteString.emptyByteString();
 
-    /**
-     * How long the rest must be before it is worth reading, so that a piece is copied only once.
-     */
+    /** The buffer size needed for the next record, so that a record is copied only once. */
     private int wanted = HEAD;
 
     private boolean ended;
     private @Nullable String error;
 
-    /** Creates a reader that passes its lines to this consumer. */
     public Reader(Consumer<LogLine> lines) {
       this.lines = lines;
     }
@@ -126,7 +122,7 @@ public final class LogProtocol {
       rest = read(rest.compact(), DEFLATED).compact();
     }
 
-    /** Takes the whole pieces, which may be up to a kind, and returns what is left. */
+    /** Decodes the complete records, allowing kinds up to {@code maxKind}; returns the rest. */
     private ByteString read(ByteString all, byte highest) {
       int at = 0;
       while (all.size() - at >= HEAD) {
@@ -168,12 +164,12 @@ public final class LogProtocol {
       }
     }
 
-    /** Whether the end was received. */
+    /** Whether the end record was received. */
     public boolean hasEnded() {
       return ended;
     }
 
-    /** Returns the error of the node; null if there was none. */
+    /** Returns the error in the end record; null if there was none. */
     public @Nullable String error() {
       return error;
     }

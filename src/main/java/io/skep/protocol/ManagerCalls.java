@@ -7,23 +7,22 @@ import org.apache.pekko.util.ByteString;
 
 /** The requests of an agent to a manager's control port, with mutual TLS. */
 public interface ManagerCalls {
-  /** Why a session failed whose manager took the connection, but gave no reason. */
+  /** The error when a manager accepts the connection but ends it without a reason. */
   String HUNG_UP = "they do not answer, or close the connection";
 
   /**
    * Opens a session.
    *
    * @param manager the manager's control address, host:port
-   * @return completes when the session is open; fails with the reason if it is refused or if there
-   *     is no answer within the limit
+   * @return completes when the session is open; fails with the reason if it is refused or times out
    */
   CompletionStage<?> session(String manager, Duration limit, SessionActor<?> actor);
 
   /**
    * Sends the log of a task.
    *
-   * @param id the id under which the manager has requested it
-   * @return completes when the manager has read all of it, or has closed it
+   * @param id the id under which the manager has requested the log
+   * @return completes when the manager has read the whole log, or has closed it
    */
   CompletionStage<?> logs(String manager, String id, Source<ByteString, ?> lines);
 }

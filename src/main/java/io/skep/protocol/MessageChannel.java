@@ -6,9 +6,8 @@ import java.util.List;
 /** A connection that carries whole messages. One thread may read while another writes. */
 public interface MessageChannel {
   /**
-   * Waits for the next message.
+   * Blocks until the next message arrives.
    *
-   * @param largest the most bytes that it may have
    * @throws java.io.EOFException if the other end has closed the connection
    */
   byte[] read(int largest) throws IOException;
@@ -19,6 +18,6 @@ public interface MessageChannel {
   /** Tells the other end that no message follows. Does not block. */
   void finish();
 
-  /** Closes the connection at once, so that reads and writes fail. */
+  /** Closes the connection immediately, so that reads and writes fail. */
   void close();
 }

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What nodes must know of the swarm to connect their containers: all of it, or what has changed.
- * Only the last value of each object counts.
+ * The network state that a node needs to connect its containers: all of it, or only the changes. A
+ * later value of an object replaces the earlier one.
  *
- * @param version the index of the last event that it includes
- * @param complete whether it replaces everything that was sent before
+ * @param version the log index of the last event that the update includes
+ * @param complete whether the update replaces everything that was sent before
  * @param more whether another part with the same version follows
  * @param port the UDP port of overlay networks on all nodes
- * @param removed the ids of objects of any kind that are gone
+ * @param removed the IDs of removed objects of any kind
  */
 public record NetworkUpdate(
     long version,
@@ -28,7 +28,6 @@ public record NetworkUpdate(
     List<ServiceEndpoint> services,
     List<TaskEndpoint> tasks,
     List<String> removed) {
-  /** Copies the lists. */
   public NetworkUpdate {
     nodes = List.copyOf(nodes);
     networks = List.copyOf(networks);
@@ -37,7 +36,7 @@ public record NetworkUpdate(
     removed = List.copyOf(removed);
   }
 
-  /** Whether it says nothing. */
+  /** Whether the update changes nothing. */
   @JsonIgnore
   public boolean isEmpty() {
     return !complete
@@ -51,13 +50,13 @@ public record NetworkUpdate(
   /**
    * A node of the swarm.
    *
-   * @param address where it takes the traffic of overlay networks
-   * @param number its number in the routing mesh, from 1
-   * @param down whether its tasks must get no connections
-   * @param tunnelKey its public key for WireGuard, in base64; empty if it cannot take part in
+   * @param address the node's address for overlay traffic
+   * @param number the node's number in the routing mesh, from 1
+   * @param down whether the node's tasks must get no connections
+   * @param tunnelKey the node's WireGuard public key, in base64; empty if it cannot take part in
    *     encrypted networks
-   * @param silent whether it has stopped answering, but is not down yet
-   * @param mtu that of the device with its address, at most the usual one; 0 before format 4
+   * @param silent whether the node has stopped answering, but is not down yet
+   * @param mtu the MTU of the device with that address, capped at the default; 0 in older swarms
    */
   public record Peer(
       String id,
@@ -68,12 +67,10 @@ public record NetworkUpdate(
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String tunnelKey,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean silent,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int mtu) {
-    /** Takes an absent key as none. */
     public Peer {
       tunnelKey = Objects.requireNonNullElse(tunnelKey, "");
     }
 
-    /** A node that tells no MTU. */
     public Peer(
         String id,
         String name,
@@ -85,7 +82,6 @@ public record NetworkUpdate(
       this(id, name, address, number, down, tunnelKey, silent, 0);
     }
 
-    /** A node that is not silent. */
     public Peer(
         String id, String name, String address, int number, boolean down, String tunnelKey) {
       this(id, name, address, number, down, tunnelKey, false);
@@ -93,14 +89,13 @@ public record NetworkUpdate(
   }
 
   /**
-   * A service with a name in networks, or with published ports.
+   * A service that has DNS names in networks, or published ports.
    *
-   * @param virtualIps by network, without prefix length; a service without one is resolved to its
-   *     tasks
-   * @param aliases its other names, by network; has a key for each of its networks
-   * @param ports those in the routing mesh
-   * @param masquerade whether its tasks see the address of a node in place of the client's
-   * @param publishing the labels of the service that begin with {@link #PUBLISH_LABELS}, whole
+   * @param virtualIps by network, without prefix length; with none, the name resolves to the tasks
+   * @param aliases the service's other names, by network; has a key for each of its networks
+   * @param ports the ports published in the routing mesh
+   * @param masquerade whether the tasks see the address of a node instead of the client's
+   * @param publishing the service's labels that begin with {@link #PUBLISH_LABELS}, prefix included
    */
   public record ServiceEndpoint(
       String id,
@@ -110,10 +105,9 @@ public record NetworkUpdate(
       List<PortConfig> ports,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean masquerade,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> publishing) {
-    /** How the labels begin that say on which addresses ports are published. */
+    /** The prefix of the labels that say on which addresses ports are published. */
     public static final String PUBLISH_LABELS = "io.skep.publish.";
 
-    /** Copies the collections. */
     public ServiceEndpoint {
       virtualIps = Immutable.sortedOrEmpty(virtualIps);
       aliases = Immutable.sortedOrEmpty(aliases);
@@ -134,13 +128,13 @@ public record NetworkUpdate(
   }
 
   /**
-   * A task, or a plain container, in overlay networks.
+   * A task, or a standalone container, in overlay networks.
    *
-   * @param name of its container
-   * @param service the id of its service; empty for a plain container
+   * @param name the name of the container
+   * @param service the ID of the task's service; empty for a standalone container
    * @param addresses by network, without prefix length
-   * @param aliases the other names of its container, such as the host name and the short id
-   * @param ready whether it takes connections
+   * @param aliases the other names of the container, such as the host name and the short ID
+   * @param ready whether the container takes connections
    */
   public record TaskEndpoint(
       String id,
@@ -152,23 +146,22 @@ public record NetworkUpdate(
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ready) {
     private static final int SHORT_ID = 12;
 
-    /** Copies the map. */
     public TaskEndpoint {
       aliases = aliases == null ? List.of() : List.copyOf(aliases);
       addresses = Immutable.sortedOrEmpty(addresses);
     }
 
-    /** The part of a container's id that is one of its names, and its default host name. */
+    /** Returns the short container ID, which is a DNS name and the default host name. */
     public static String shortId(String container) {
       return container.substring(0, Math.min(SHORT_ID, container.length()));
     }
 
-    /** The id of a plain container in a network. */
+    /** Returns the endpoint ID of a standalone container in a network. */
     public static String plain(String network, String container) {
       return container + " " + network;
     }
 
-    /** The id that a plain container has on its node, or the key that stands for it. */
+    /** Returns a standalone container's ID on its node, or the key that stands for that ID. */
     public String container() {
       return id.substring(id.indexOf('.') + 1, Math.max(id.indexOf('.') + 1, id.indexOf(' ')));
     }

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An overlay network, as a node needs it to take part.
+ * What a node must know about an overlay network to take part in it.
  *
  * @param vxlan the VXLAN network identifier
- * @param pools its subnets, each with a gateway; all nodes use the same gateway addresses
- * @param internal whether its containers have no way out of the swarm through it
- * @param ingress whether it is the network of the routing mesh
+ * @param pools the subnets, each with a gateway; all nodes use the same gateway addresses
+ * @param internal whether containers cannot reach the outside through this network
+ * @param ingress whether this is the network of the routing mesh
  * @param options the driver options
- * @param hostMtu the smallest MTU of the hosts when it was created; 0 if that was before format 4
+ * @param hostMtu the smallest MTU of the hosts when the network was created; 0 if it was created by
+ *     a swarm that did not record MTUs yet
  */
 public record OverlayNetwork(
     String id,
@@ -26,13 +27,12 @@ public record OverlayNetwork(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ingress,
     Map<String, String> options,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int hostMtu) {
-  /** Copies the collections. */
   public OverlayNetwork {
     pools = List.copyOf(pools);
     options = Immutable.sortedOrEmpty(options);
   }
 
-  /** A network from before format 4. */
+  /** Creates a network without a recorded host MTU. */
   public OverlayNetwork(
       String id,
       String name,
@@ -45,8 +45,8 @@ public record OverlayNetwork(
   }
 
   /**
-   * Whether its traffic between nodes is encrypted. The option needs no value. Unlike Docker, which
-   * ignores any, this takes {@code false} at its word.
+   * Whether traffic between nodes is encrypted. The option needs no value. Docker ignores the
+   * value, but here {@code false} turns encryption off.
    */
   @JsonIgnore
   public boolean isEncrypted() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param templating the template language of the payload, null if it is not a template
  */
 public record Payload(String object, String base64, @Nullable String templating) {
-  /** Omits the payload. */
+  /** Omits the secret data. */
   @Override
   public String toString() {
     return "<payload of " + object + ">";

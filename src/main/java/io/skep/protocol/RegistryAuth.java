@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 /** Credentials for a registry, in the format of the {@code X-Registry-Auth} header. */
 public record RegistryAuth(@JsonValue String encoded) {
-  /** Wraps the value of the header. */
   @JsonCreator
   public RegistryAuth {}
 

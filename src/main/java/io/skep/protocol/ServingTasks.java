@@ -12,11 +12,9 @@ public final class ServingTasks {
   private ServingTasks() {}
 
   /**
-   * Returns the ready tasks on nodes that answer. If there are none, those on silent nodes stay:
-   * such a node may be cut off from the managers only, or be back before a client gives up.
-   *
-   * @param tasks those of one service
-   * @param nodes finds a node by its id
+   * Returns a service's ready tasks on responsive nodes. If there are none, returns those on silent
+   * nodes (unresponsive but not down yet), because such a node may be cut off only from the
+   * managers, or be back before a client times out.
    */
   public static List<TaskEndpoint> among(
       List<TaskEndpoint> tasks, Function<String, Optional<Peer>> nodes) {

@@ -9,35 +9,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task needs to know about its node, and what it depends on.
+ * What a node needs to run a task besides its spec; sent as JSON with the assignment.
  *
- * @param hostname of the node
- * @param os of the node, such as {@code linux}
- * @param architecture of the node, such as {@code x86_64}
+ * @param hostname the node's host name
+ * @param os the node's operating system, such as {@code linux}
+ * @param architecture the node's architecture, such as {@code x86_64}
  * @param payloads the secrets and configs that the task refers to; the agent never stores them
- * @param networksNotCarried names of the task's overlay networks, without which older nodes run the
- *     container
+ * @param networksNotCarried the names of the task's overlay networks, for older nodes, which run
+ *     the container without them
  * @param networks the networks that the node creates itself, for as long as it has a task in them
- * @param overlays the task's attachments to overlay networks; older nodes run the container without
- *     them
- * @param devices whether the leader vouches for the devices in the task's labels; older ones have
- *     not checked who set them
- * @param volumes the cluster volumes that the scheduler has chosen for its mounts
+ * @param overlays the task's attachments to overlay networks; older nodes ignore them
+ * @param devices whether the leader authorizes the devices in the task's labels; older leaders did
+ *     not check who set those labels
+ * @param volumes the cluster volumes that the scheduler has chosen for the task's mounts
  * @param drivers null unless the task needs values from secret drivers
- * @param options whether the leader vouches for the task's container options, as for its devices
- * @param homes until it has a container: the sources of its mounts whose data the swarm believes on
- *     this host
- * @param required those of them that an earlier node has written, and that the task must find. That
- *     node may have been on another host with the same name and address.
- * @param localVolumes until it runs: the records of the volumes that it may mount on this node;
- *     null if there are none. A swarm below format 5 sets {@code homes} and {@code required}
- *     instead.
- * @param asCompose whether the task has Compose's rules in a swarm with {@link
+ * @param options like {@code devices}, for the task's extra container options
+ * @param homes until the task has a container: the mount sources whose data the swarm believes to
+ *     be on this host
+ * @param required the {@code homes} that an earlier node has written and that must exist. That node
+ *     may have been on another host with the same name and address.
+ * @param localVolumes until the task runs: the records of the volumes that it may mount on this
+ *     node, or null. Swarms below storage format 5 set {@code homes} and {@code required} instead.
+ * @param asCompose whether the task has Docker Compose semantics, in a swarm with {@link
  *     io.skep.model.Default#COMPOSE_CONTAINERS}
- * @param ownAddress whether the name of its service leads to its own address, and so needs no entry
- *     in its {@code /etc/hosts}
- * @param previousContainer until it runs: the ID of the container that it reuses; null if it gets a
- *     new one
+ * @param ownAddress whether the service's name resolves to the task's own address, and so needs no
+ *     entry in its {@code /etc/hosts}
+ * @param previousContainer until the task runs: the ID of the container that it reuses; null if it
+ *     gets a new container
  */
 public record TaskDependencies(
     String hostname,
@@ -57,11 +55,9 @@ public record TaskDependencies(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean asCompose,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ownAddress,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String previousContainer) {
-  /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
 
-  /** Copies the lists. */
   public TaskDependencies {
     payloads = orEmpty(payloads);
     networksNotCarried = orEmpty(networksNotCarried);
@@ -73,7 +69,7 @@ public record TaskDependencies(
     localVolumes = Immutable.list(localVolumes);
   }
 
-  /** Those of a task without devices and cluster volumes. */
+  /** Creates the dependencies of a task without devices and cluster volumes. */
   public TaskDependencies(
       String hostname,
       String os,
@@ -102,17 +98,16 @@ public record TaskDependencies(
         null);
   }
 
-  /** Replaces a list that older managers do not send. */
+  /** Older managers omit some lists. */
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return list == null ? List.of() : List.copyOf(list);
   }
 
-  /** Returns the same dependencies without the payloads, which must not be written to disk. */
+  /** Returns a copy without the secrets and configs, which must not be written to disk. */
   public TaskDependencies bare() {
     return supplied(List.of(), drivers);
   }
 
-  /** Returns the same dependencies with other payloads. */
   public TaskDependencies supplied(List<Payload> others, @Nullable DriverSupply supply) {
     return new TaskDependencies(
         hostname,

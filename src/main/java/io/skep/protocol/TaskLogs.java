@@ -11,7 +11,6 @@ public interface TaskLogs {
    */
   AutoCloseable open(TaskId task, LogOptions options, Sink sink);
 
-  /** Receives the lines of a log. */
   interface Sink {
     /** Receives the next line; may block to slow down the reader. */
     void line(LogLine line);
@@ -19,7 +18,7 @@ public interface TaskLogs {
     /** Called once, after the last line; the error is null if the log is complete. */
     void end(@Nullable String error);
 
-    /** Called instead of {@link #end} if the task's node is away, so that more may come later. */
+    /** Called instead of {@link #end} if the node is unavailable, so a retry may get more. */
     default void interrupted(String why) {
       end(why);
     }

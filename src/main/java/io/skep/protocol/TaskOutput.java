@@ -10,22 +10,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of what a failed task has written, as plain text of a bounded size. The constructors
- * enforce both, so a manager does not depend on what a node sends.
+ * The last output of a failed task, as plain text of a bounded size. The constructors sanitize and
+ * truncate, so that a manager need not trust what a node sends.
  *
  * @param lines the oldest first
  * @param cut whether earlier lines are left out
- * @param healthCheck what its health check has written, if that was failing
- * @param note why there are no lines, if it is not that the task wrote none
+ * @param healthCheck the output of the task's health check, if that was failing
+ * @param note why the output is unavailable; null if the task simply wrote nothing
  */
 public record TaskOutput(
     List<Line> lines, boolean cut, @Nullable String healthCheck, @Nullable String note) {
   public static final int MOST_LINES = 50;
 
-  /** Of the text of all lines together, in UTF-8. */
+  /** The limit for the text of all lines together, in UTF-8. */
   public static final int MOST_BYTES = 8192;
 
-  /** In code points; also of a health check's output and of a note. */
+  /** In code points; also limits a health check's output and a note. */
   public static final int LONGEST_LINE = 1000;
 
   private static final Pattern COLORS = Pattern.compile("\\e\\[[0-9;]{0,40}m");
@@ -33,7 +33,6 @@ public record TaskOutput(
 
   /** A line without its line break. */
   public record Line(Instant time, boolean stderr, String text) {
-    /** Makes the text plain and short. */
     public Line {
       text = plain(text).replace('\n', '\uFFFD');
     }
@@ -56,14 +55,14 @@ public record TaskOutput(
     note = note == null ? null : plain(note);
   }
 
-  /** No lines, for this reason. */
+  /** Returns an output without lines; the note says why they are unavailable. */
   public static TaskOutput missing(String note) {
     return new TaskOutput(List.of(), false, null, note);
   }
 
   /**
-   * Drops colors, and replaces other control characters. Applying it again changes nothing, as
-   * managers compare their copies.
+   * Drops colors, replaces other control characters, and truncates. Idempotent, because managers
+   * compare their copies.
    */
   private static String plain(String text) {
     String plain = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");

@@ -9,13 +9,13 @@ import java.time.Duration;
 /**
  * The status of a task, as observed by an agent.
  *
- * @param causeIndex the event that caused the assignment which led to this status
+ * @param causeIndex the log index of the event that caused the assignment being reported on
  */
 public record TaskReport(TaskId id, TaskStatus status, long causeIndex) {
-  /** How long a passing report may wait for others, with which it is then stored in one write. */
+  /** How long a transient report may be delayed, to be stored with later ones in one write. */
   public static final Duration HOLD = Duration.ofSeconds(1);
 
-  /** Whether the task only passes this state, and has no process yet: no decision depends on it. */
+  /** Whether this is an intermediate state without a process, on which no decision depends. */
   public boolean isPassing(TaskState desired) {
     ContainerStatus container = status.containerStatus();
     TaskState state = status.state();

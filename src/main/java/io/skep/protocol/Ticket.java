@@ -1,8 +1,8 @@
 package io.skep.protocol;
 
 /**
- * How the two nodes of a transfer find each other. Workers have no port, so both call a manager,
- * which joins the connections that name the same id.
+ * How the two nodes of an image or volume transfer find each other. Workers accept no control
+ * connections, so both nodes connect to a manager, which joins connections with the same id.
  *
  * @param relay the control address of that manager; {@link #OWN} for the end that is this manager
  * @param key in base64; encrypts this transfer from end to end

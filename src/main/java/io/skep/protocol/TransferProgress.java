@@ -5,25 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The transfers that this manager runs as the leader, and how far they are. Thread-safe. */
+/**
+ * Tracks the progress of the node-to-node transfers of images and volumes that this manager runs as
+ * the leader. Thread-safe.
+ */
 public final class TransferProgress {
   private final Map<Key, Line> lines = new ConcurrentHashMap<>();
   private final Map<String, String> troubles = new ConcurrentHashMap<>();
 
   private record Key(NodeId to, String place) {}
 
-  /**
-   * One transfer, in bytes.
-   *
-   * @param total 0 while it is not known
-   */
+  /** The progress of one transfer, in bytes; {@code total} is 0 while it is unknown. */
   public record Line(NodeId from, NodeId to, Cargo cargo, long done, long total) {
     private Key key() {
       return new Key(to, cargo.place());
     }
   }
 
-  /** Notes the start of a transfer; returns false if another one goes to the same place. */
+  /** Registers a transfer; returns false if another has the same node and destination. */
   public boolean begin(Line line) {
     return lines.putIfAbsent(line.key(), line) == null;
   }
@@ -36,12 +35,12 @@ public final class TransferProgress {
     lines.remove(new Key(to, cargo.place()));
   }
 
-  /** Notes why the work for a place does not get on; empty words take that back. */
+  /** Records why the work for a destination is stalled; an empty message clears that. */
   public void trouble(String place, String words) {
     troubles.compute(place, (_, _) -> words.isEmpty() ? null : words);
   }
 
-  /** Returns why the work for a place does not get on; empty if it does. */
+  /** Returns why the work for a destination is stalled; empty if it is not. */
   public String trouble(String place) {
     return troubles.getOrDefault(place, "");
   }

@@ -7,10 +7,10 @@ import io.skep.model.volume.VolumeInfo;
 import java.util.Map;
 
 /**
- * What a driver is told of a volume that it has created.
+ * The arguments that identify an existing cluster volume to its driver (a CSI plugin).
  *
- * @param publishContext what it has answered when it attached the volume to the node
- * @param secrets never stored
+ * @param publishContext what the driver returned when it attached the volume to the node
+ * @param secrets the driver's credentials; never stored
  */
 public record VolumeHandle(
     VolumeId id,
@@ -20,7 +20,6 @@ public record VolumeHandle(
     Map<String, String> publishContext,
     Map<String, String> secrets) {
 
-  /** Copies the maps. */
   public VolumeHandle {
     publishContext = Immutable.sortedOrEmpty(publishContext);
     secrets = Immutable.sortedOrEmpty(secrets);

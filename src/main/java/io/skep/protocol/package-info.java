@@ -1,4 +1,4 @@
-/** The protocol between managers and agents. */
+/** The protocol between managers and agents (the part of each daemon that runs tasks). */
 @NullMarked
 package io.skep.protocol;
 
