@@ -17,17 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The volumes that have left this host, and where they went. A swarm that is restored from an older
- * backup still takes this host for their home, and would start a database on an empty volume.
+ * Records which local volumes have been moved from this host to another. Without this record, a
+ * swarm restored from an older backup would expect the data here and start a database on an empty
+ * volume.
  *
- * <p>The file lies among the engine's volumes, so it also holds for a later node on this host, and
- * after the old copy is removed. Thread-safe; blocks.
+ * <p>The file is in the engine's volumes directory, so it outlives both this node and the old copy
+ * of the volume. Thread-safe; methods block.
  */
 public final class MovedAway {
   private static final String FILE = "skep-moved.json";
   private static final int MOST_REMEMBERED = 2_000;
 
-  /** The host name of each volume's new node; the oldest come first. */
+  /** Maps each volume name to the host name of its new node, oldest move first. */
   record Content(Map<String, String> volumes) {}
 
   private final Engine engine;
@@ -36,15 +37,12 @@ public final class MovedAway {
     this.engine = engine;
   }
 
-  /** Returns the host name of a volume's new node; empty if it has not left this folder. */
+  /** Returns the name of the host that the volume was moved to; empty if it was not moved. */
   Optional<String> destination(Path folder, String volume) throws IOException {
     return Optional.ofNullable(read(folder).get(volume));
   }
 
-  /**
-   * Returns an inventory without the empty volumes that moves have left, which a plan must not
-   * choose.
-   */
+  /** Drops the empty volumes that moves left behind, so that no deployment chooses them. */
   public Inventory without(Inventory found) {
     List<Inventory.Volume> kept = new ArrayList<>(found.volumes());
     if (!kept.isEmpty()) {
@@ -76,7 +74,7 @@ public final class MovedAway {
         found.files());
   }
 
-  /** Remembers that a volume has left for this host. */
+  /** Records that the volume has been moved to {@code host}. */
   public synchronized void note(Path folder, String volume, String host) throws IOException {
     Map<String, String> marks = read(folder);
     marks.remove(volume);
@@ -87,7 +85,7 @@ public final class MovedAway {
     write(folder, marks);
   }
 
-  /** Forgets that a volume has left, as it is back or begins anew. */
+  /** Deletes the record of a move, because the volume has come back or starts afresh. */
   public synchronized void forget(Path folder, String volume) throws IOException {
     Map<String, String> marks = read(folder);
     if (marks.remove(volume) != null) {

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local volumes of a node as the leader has last described them. The description is kept in a
- * file, so that it protects them after a restart and while no leader is reachable. Thread-safe.
+ * Holds the leader's latest list of the local volumes that this node should have. The list is saved
+ * to a file, so that the volumes stay protected after a restart and while no leader is reachable.
+ * Thread-safe.
  */
 public final class NodeData {
   private static final Logger LOG = LoggerFactory.getLogger(NodeData.class);
@@ -28,7 +29,6 @@ public final class NodeData {
   private final VolumeGate gate;
   private @Nullable List<ExpectedVolume> expected;
 
-  /** Creates it for a node whose state is in this folder. */
   public NodeData(Engine engine, Path folder) {
     this.file = folder.resolve("local-volumes.json");
     this.files = new VolumeFiles(engine);
@@ -43,7 +43,7 @@ public final class NodeData {
     return gate;
   }
 
-  /** Returns the volumes that the leader has last described; none outside a swarm. Blocks. */
+  /** Returns the leader's latest list; empty outside a swarm. Blocks. */
   public synchronized List<ExpectedVolume> expected() throws IOException {
     if (expected == null) {
       try {
@@ -55,7 +55,7 @@ public final class NodeData {
     return expected;
   }
 
-  /** Takes the leader's description, and returns what the node has of these volumes. Blocks. */
+  /** Saves the leader's list, and returns the actual state of those volumes. Blocks. */
   public List<VolumeFinding> check(List<ExpectedVolume> volumes) {
     synchronized (this) {
       if (!volumes.equals(expected)) {

@@ -4,23 +4,25 @@ import io.skep.model.data.FoundVolume;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The local volumes of this host, with the IDs that are stored beside their files. Blocks. */
+/** Reads this host's local volumes and the ID file stored beside each one's data. Methods block. */
 public interface VolumeDisk {
-  /** Forgets where the engine keeps its volumes, which may have changed with its last start. */
+  /** Drops the cached location of the volumes, which may change when the engine restarts. */
   default void refresh() {}
 
-  /** Returns what the host has under this name. */
   FoundVolume look(String name) throws IOException;
 
   /**
-   * Gives a volume an ID unless it has a valid one, and seals or unseals it. Does nothing if the
-   * volume does not exist or cannot be reached.
+   * Gives a volume an ID unless it has a valid one. Does nothing if the volume does not exist or
+   * cannot be read.
+   *
+   * @param sealed whether the volume was seen with files while no container used it, so that
+   *     finding it empty later means data loss
    */
   FoundVolume mark(String name, boolean sealed) throws IOException;
 
-  /** Returns the host to which a move has taken the volume; empty if it has been used since. */
+  /** Returns the host that the volume was moved to; empty if none, or if it was used here since. */
   Optional<String> movedTo(String name) throws IOException;
 
-  /** Whether the volume has the files of a database that does not keep a second container out. */
+  /** Whether the volume has files of a database that cannot lock out a second container. */
   boolean holdsDatabase(String name);
 }

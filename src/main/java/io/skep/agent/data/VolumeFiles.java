@@ -27,14 +27,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and marks the volumes in an engine's folder. A volume's ID is in a file beside its {@code
- * _data}, which no container sees and which goes with the volume. The ID begins with that of the
- * folder, so a volume that was removed can be told from one whose disk is missing. Thread-safe.
+ * Inspects local volumes in the engine's volumes directory, and marks each with an ID. The mark is
+ * a file beside the volume's {@code _data}, so containers cannot see it and it is deleted with the
+ * volume. Each volume ID starts with the ID of the volumes directory (the disk ID), which
+ * distinguishes a removed volume from one whose disk is missing. Thread-safe.
  */
 public final class VolumeFiles implements VolumeDisk {
   private static final String DISK_FILE = "skep-disk-id";
 
-  /** The name of the file with a volume's ID. */
   public static final String MARK_FILE = "skep-volume.json";
 
   private static final String DATA = "_data";
@@ -47,7 +47,12 @@ public final class VolumeFiles implements VolumeDisk {
   private static final int MAX_SEARCH_DEPTH = 3;
   private static final int MAX_SEARCHED_ENTRIES = 200;
 
-  /** The content of a volume's mark. The inode is that of the directory that has its files. */
+  /**
+   * The content of {@link #MARK_FILE}.
+   *
+   * @param inode the inode of the volume's data directory
+   * @param sealed whether the volume was seen with files while idle, and no task has run since
+   */
   record Mark(String id, long inode, boolean sealed) {}
 
   private record Folder(Optional<Path> path, long foundAt) {}
@@ -56,7 +61,6 @@ public final class VolumeFiles implements VolumeDisk {
   private final MovedAway movedAway;
   private volatile @Nullable Folder folder;
 
-  /** Creates it for the volumes of an engine. */
   public VolumeFiles(Engine engine) {
     this.engine = engine;
     this.movedAway = new MovedAway(engine);
@@ -71,14 +75,14 @@ public final class VolumeFiles implements VolumeDisk {
     folder = null;
   }
 
-  /** Returns the engine's folder of volumes; empty if this process cannot work in it. */
+  /** Returns the engine's volumes directory; empty if this process cannot access it. */
   private Optional<Path> folder() {
     Folder known = folder;
     if (known == null
         || System.nanoTime() - known.foundAt() > FOLDER_CACHE_TIME.toNanos()
         || known.path().filter(Files::notExists).isPresent()) {
       try {
-        // A daemon that is not root may find the folder, but cannot read the volumes in it.
+        // A non-root daemon may find the directory but be unable to read it.
         known =
             new Folder(
                 Optional.of(engine.volumes().folder()).filter(Files::isReadable),
@@ -135,7 +139,7 @@ public final class VolumeFiles implements VolumeDisk {
             disk);
   }
 
-  /** Returns the directory with a volume's files; empty if they show only while it is mounted. */
+  /** Returns a volume's data directory; empty if its files are visible only while mounted. */
   private static Optional<Path> directory(Path volumes, String name, VolumeStore.Volume volume) {
     String device = volume.options().getOrDefault("device", "");
     if (!volume.driver().equals("local")) {
@@ -160,7 +164,8 @@ public final class VolumeFiles implements VolumeDisk {
   }
 
   /**
-   * The folder is below {@code /proc/PID/root} if this process has other mounts than the engine.
+   * Translates an absolute path on the engine's host for this process. If the two have different
+   * mount namespaces, {@code volumes} is below {@code /proc/PID/root}, and so is the result.
    */
   private static Path onEngineHost(Path volumes, Path absolute) {
     return volumes.startsWith("/proc")
@@ -168,7 +173,7 @@ public final class VolumeFiles implements VolumeDisk {
         : absolute;
   }
 
-  /** Whether a directory has an entry besides that of a new ext4 file system. */
+  /** Whether the directory has any entry other than {@code lost+found}. */
   static boolean hasFiles(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.anyMatch(entry -> !entry.endsWith("lost+found"));
@@ -218,7 +223,7 @@ public final class VolumeFiles implements VolumeDisk {
     return (Long) Files.getAttribute(directory, "unix:ino");
   }
 
-  /** A damaged mark counts as none, so the volume is taken if it has files. */
+  /** Reads a volume's mark. A corrupt mark counts as absent, so a volume with files is accepted. */
   private static Optional<Mark> readMark(Path volume) throws IOException {
     String text = read(volume.resolve(MARK_FILE));
     try {

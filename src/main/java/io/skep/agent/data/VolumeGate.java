@@ -23,10 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gate that every container passes before it is created and before it starts with local
- * volumes: it does not start on a volume that has lost its files, nor beside a second instance of
- * itself. The same comparison answers the leader's checks. Thread-safe; blocks, and throws {@link
- * EngineException} if a retry may help.
+ * Checks a container's local volumes before the container is created and before it starts. It must
+ * not start on a volume that has lost its files, nor while another instance of the same program
+ * writes to the volume. Also reports the state of volumes to the leader.
+ *
+ * <p>A volume is marked by storing an ID beside its data. It is sealed when seen with files while
+ * idle, so that finding it empty later means data loss. Thread-safe. Methods block, and throw
+ * {@link EngineException} if a retry may help.
  */
 public final class VolumeGate {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeGate.class);
@@ -34,8 +37,8 @@ public final class VolumeGate {
   /**
    * A container that is about to be created or started.
    *
-   * @param mounts whether it may write to each of its volumes, by name
-   * @param expected the records of at least those volumes
+   * @param mounts for each volume name, whether the container may write to the volume
+   * @param expected the leader's records of at least those volumes
    */
   public record Request(
       VolumeWriter container, Map<String, Boolean> mounts, List<ExpectedVolume> expected) {
@@ -54,13 +57,12 @@ public final class VolumeGate {
   /**
    * A volume has lost its files.
    *
-   * @param recorded whether the leader knows that already
-   * @param filler the container that is filling it again; empty if there is none
+   * @param recorded whether the leader already knows of the loss
+   * @param filler the container that is restoring the files; empty if there is none
    */
   public record Lost(
       String volume, CopyState state, String movedTo, boolean recorded, String filler)
       implements Obstacle {
-    /** Returns the sentence that names the volume and its state. */
     public String words() {
       return "volume %s %s"
           .formatted(
@@ -75,20 +77,19 @@ public final class VolumeGate {
   private final Engine engine;
   private final VolumeDisk disk;
 
-  /** Held from a check until its container is in {@link #starting}, so that two cannot pass. */
+  /** Held from a check until the request is in {@link #starting}, so two writers cannot pass. */
   private final ReentrantLock admission = new ReentrantLock();
 
   private final Set<Request> starting = ConcurrentHashMap.newKeySet();
 
-  /** Creates the gate of a node. */
   public VolumeGate(Engine engine, VolumeDisk disk) {
     this.engine = engine;
     this.disk = disk;
   }
 
   /**
-   * Returns the lost volume that keeps a container from being created. Its creation would make the
-   * volume anew, and may fill it with files of the image.
+   * Returns the lost volume, if any, that forbids creating the container. Creating the container
+   * would recreate the volume, and might fill it with files from the image.
    */
   public Optional<Lost> beforeCreate(Request request) throws IOException {
     List<ExpectedVolume> needed =
@@ -101,7 +102,7 @@ public final class VolumeGate {
     for (ExpectedVolume volume : needed) {
       Optional<Lost> lost =
           lost(volume, disk.look(volume.name()), users.getOrDefault(volume.name(), List.of()));
-      // Nobody restores data on the host that a move has taken them from.
+      // A moved volume blocks even a possible restore job, as its data is on another host.
       boolean hasLeft =
           lost.filter(it -> it.state() == CopyState.MOVED && !it.recorded()).isPresent()
               && !request.container().shares();
@@ -112,7 +113,10 @@ public final class VolumeGate {
     return Optional.empty();
   }
 
-  /** A container that may write and runs another program is let through, as it may restore data. */
+  /**
+   * Whether a lost volume blocks the container. A container that may write and runs a different
+   * program than the volume's services is let through, because it may be restoring the data.
+   */
   private boolean isHeld(Request request, ExpectedVolume volume) {
     VolumeWriter container = request.container();
     return !container.shares()
@@ -128,8 +132,8 @@ public final class VolumeGate {
   }
 
   /**
-   * Returns what keeps a container from starting. If nothing does, the container counts as a writer
-   * until {@link #started}, which must follow in any case.
+   * Returns the reason, if any, why the container must not start. If there is none, the container
+   * counts as a writer until {@link #started} is called, which the caller must always do.
    */
   public Optional<Obstacle> beforeStart(Request request) throws IOException {
     if (request.mounts().isEmpty() || !engine.hasVolumes()) {
@@ -159,16 +163,16 @@ public final class VolumeGate {
     return obstacle;
   }
 
-  /** Notes that the engine has started the container of a request, or has failed to. */
+  /** Ends a start that {@link #beforeStart} allowed, whether or not it succeeded. */
   public void started(Request request) {
     starting.remove(request);
   }
 
-  /** Returns a container beside which this one must not write. */
+  /** Returns a running or starting container whose writes conflict with the request's. */
   public Optional<SecondWriter> secondWriter(Request request) {
     List<ExpectedVolume> written =
         request.mounted().stream().filter(each -> request.writes(each.name())).toList();
-    // Read before the engine's list, so that a container that starts meanwhile is in one of both.
+    // Copy before listing containers, so that one that starts in between is in either list.
     List<Request> others = List.copyOf(starting);
     Map<String, List<User>> users = running(written);
     for (ExpectedVolume volume : written) {
@@ -189,7 +193,7 @@ public final class VolumeGate {
     return Optional.empty();
   }
 
-  /** Marks and unseals the volumes of a task, but not a lost one that another service needs. */
+  /** Marks and unseals a task's writable volumes, except lost ones that a service needs. */
   private void open(Request request) throws IOException {
     for (String name : new TreeSet<>(request.mounts().keySet())) {
       ExpectedVolume volume =
@@ -206,10 +210,7 @@ public final class VolumeGate {
     }
   }
 
-  /**
-   * Returns what the node has of these volumes, and marks those that are neither lost nor part of a
-   * move.
-   */
+  /** Returns the state of each volume, and marks those that are neither lost nor being moved. */
   public List<VolumeFinding> check(List<ExpectedVolume> expected) {
     Map<String, List<User>> running = running(expected);
     List<VolumeFinding> findings = new ArrayList<>();
@@ -229,7 +230,7 @@ public final class VolumeGate {
     FoundVolume found = disk.look(volume.name());
     Optional<Lost> lost = lost(volume, found, users);
     if (lost.isPresent() && lost.get().state() != volume.state()) {
-      disk.refresh(); // The engine may keep its volumes elsewhere by now.
+      disk.refresh(); // The engine's data root may have changed.
       found = disk.look(volume.name());
       lost = lost(volume, found, users);
     }
@@ -262,7 +263,10 @@ public final class VolumeGate {
             .toList());
   }
 
-  /** A lost volume stays so while a container fills it again, so that no task gets half of it. */
+  /**
+   * Returns the volume's loss, if any. A lost volume stays lost while a container is restoring it,
+   * so that no task starts on partial data.
+   */
   private Optional<Lost> lost(ExpectedVolume volume, FoundVolume found, List<User> users)
       throws IOException {
     Optional<String> movedTo =
@@ -288,7 +292,7 @@ public final class VolumeGate {
                 new Lost(volume.name(), volume.state(), "another host", true, filler.container()));
   }
 
-  /** A disk that takes no mark, as when it is full, must not keep a task from its data. */
+  /** Marks a volume. Failures, such as a full disk, are only logged so that tasks still start. */
   private Optional<FoundVolume> mark(String name, boolean sealed) {
     try {
       return Optional.of(disk.mark(name, sealed));

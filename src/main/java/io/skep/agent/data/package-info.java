@@ -1,4 +1,7 @@
-/** A node's gate before containers start with local volumes, and its checks of their records. */
+/**
+ * Keeps containers from starting on a local volume that has lost its data or has a conflicting
+ * writer, and compares the node's volumes with the leader's records.
+ */
 @NullMarked
 package io.skep.agent.data;
 

@@ -15,30 +15,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a {@link BridgeSubnet} to the bridges that this node creates without one. Called within
- * {@link MadeNetworks#alone}.
+ * Chooses the subnet of a bridge network that this node creates without an explicit one, so that it
+ * does not shadow the host's routes. Callers hold the lock of {@link MadeNetworks}.
  */
 final class BridgeSubnets {
   private static final Logger LOG = LoggerFactory.getLogger(BridgeSubnets.class);
 
-  /** The subnets of the node's own bridges by name, for the case that somebody prunes them. */
+  /** The last subnet of each of the node's bridges by name, to reuse if the network is pruned. */
   private final Map<String, String> earlier = new HashMap<>();
 
   private final EngineNetworks networks;
   private final Supplier<List<HostRoute>> reached;
 
-  /** {@code reached} lists what the engine's host reaches, as far as that is known. */
   BridgeSubnets(EngineNetworks networks, Supplier<List<HostRoute>> reached) {
     this.networks = networks;
     this.reached = reached;
   }
 
-  /** Remembers the subnet of the gateway network or the mesh's one. */
+  /** Records the subnet of the gateway network or the routing mesh network. */
   void note(JsonNode network) {
     earlier.put(EngineNetworks.name(network), network.at("/IPAM/Config/0/Subnet").asText());
   }
 
-  /** Adds a subnet to a request that would leave the choice to the engine, and returns it. */
+  /** Adds a subnet to a create request that would leave the choice to the engine; returns it. */
   ObjectNode chosenFor(ObjectNode body) {
     if (!body.path("Driver").asText().equals("bridge")
         || !body.path("EnableIPv4").asBoolean(true)

@@ -14,15 +14,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Devices of the Container Device Interface as generic resources: {@code vendor.com/class=name}.
- */
+/** Maps Container Device Interface devices ({@code vendor.com/class=name}) to generic resources. */
 final class CdiDevices {
   private CdiDevices() {}
 
   /**
-   * Returns those in the engine's {@code /info}, each device once. Vendors list a device under
-   * several names, so {@code all} does not count, nor do other names in a class that has numbers.
+   * Returns the CDI devices in the engine's {@code /info}, each once. Vendors list a device under
+   * several names, so this skips {@code all}, and non-numeric names in a class with numeric ones.
    */
   static List<GenericResource> discovered(JsonNode info) {
     Map<String, SortedSet<String>> names = new TreeMap<>();
@@ -48,7 +46,7 @@ final class CdiDevices {
     return name.matches("\\d+(:\\d+)?");
   }
 
-  /** Returns the declared resources, and the discovered ones of other kinds. */
+  /** Returns the declared resources, plus the discovered devices of kinds that are not declared. */
   static List<GenericResource> besides(List<GenericResource> declared, JsonNode info) {
     Set<String> kinds = declared.stream().map(CdiDevices::kind).collect(Collectors.toSet());
     return Stream.concat(
@@ -64,7 +62,7 @@ final class CdiDevices {
     return kind == null ? "" : kind;
   }
 
-  /** Adds the devices among the resources of a task to its {@code HostConfig}. */
+  /** Adds the CDI devices among a task's assigned resources to its {@code HostConfig}. */
   static void request(List<GenericResource> assigned, ObjectNode host) {
     for (GenericResource resource : assigned) {
       NamedResource named = resource.namedResourceSpec();
@@ -74,7 +72,6 @@ final class CdiDevices {
     }
   }
 
-  /** Adds one device, by its full name. */
   static void request(String name, ObjectNode host) {
     host.withArrayProperty("DeviceRequests")
         .addObject()

@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gives a service of Compose its tmpfs mounts as Compose does. The engine would pass those in
- * {@code Mounts} on to a container with {@code volumes_from}, which then cannot start. Any other
- * service gets them so if they have an option that {@code Mounts} cannot express.
+ * Moves tmpfs mounts from {@code HostConfig.Mounts} to {@code HostConfig.Tmpfs}. Services from a
+ * Compose file need this because the engine passes {@code Mounts} on to a container with {@code
+ * volumes_from}, which then cannot start. Other services need it for options that {@code Mounts}
+ * cannot express.
  */
 final class ComposeTmpfs {
   private ComposeTmpfs() {}
@@ -27,7 +28,7 @@ final class ComposeTmpfs {
         mount -> isTmpfs(mount) && (isOfCompose || given(mount).anyMatch(TmpfsOptions::isFurther));
     if (host.get("Mounts") instanceof ArrayNode mounts) {
       if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) {
-        // Unlike a mount, the engine's own /dev/shm is shared by ipc: host or service:NAME.
+        // Use ShmSize, because ipc: host and ipc: service:NAME do not share a /dev/shm mount.
         mounts
             .valueStream()
             .filter(ComposeTmpfs::isShmSize)
@@ -49,7 +50,7 @@ final class ComposeTmpfs {
     return mount.path("Type").asText().equals("tmpfs");
   }
 
-  /** Whether the mount is what {@code shm_size} becomes in a spec. */
+  /** Whether the mount is the form that Compose's {@code shm_size} takes in a service spec. */
   private static boolean isShmSize(JsonNode mount) {
     return isTmpfs(mount)
         && mount.path("Target").asText().equals("/dev/shm")

@@ -7,11 +7,11 @@ import io.skep.model.spec.NodeNetwork;
 import java.util.List;
 
 /**
- * Reads the settings of a configuration network on this node. They are copied, because the engine
- * does not accept labels together with {@code ConfigFrom}.
+ * Reads the settings of a config-only network on this node. They are copied into the new network,
+ * because the engine does not accept labels together with {@code ConfigFrom}.
  */
 record ConfigNetwork(EngineNetworks networks, String name) {
-  /** Returns the settings as the fields of a request that creates the wanted network. */
+  /** Returns the settings as fields of the request that creates the given network. */
   ObjectNode settingsFor(NodeNetwork wanted) {
     JsonNode config =
         networks
@@ -33,7 +33,10 @@ record ConfigNetwork(EngineNetworks networks, String name) {
     return body;
   }
 
-  /** Docker Engine 29 shows the subnets only in a network that was made from the configuration. */
+  /**
+   * Returns the IPAM settings of a temporary network created from the config-only network, because
+   * Docker Engine 29 does not show the subnets of the config-only network itself.
+   */
   private JsonNode addressesOfSample(NodeNetwork wanted) {
     String sample = "skep-sample-" + wanted.id();
     ObjectNode request =
@@ -43,7 +46,7 @@ record ConfigNetwork(EngineNetworks networks, String name) {
             .put("Driver", wanted.spec().driver())
             .put("Internal", wanted.spec().internal());
     request.putObject("ConfigFrom").put("Network", name);
-    if (networks.named(sample).isEmpty()) { // It is left over if the daemon has ended here.
+    if (networks.named(sample).isEmpty()) { // A crash of the daemon may have left it behind.
       networks.create(request);
     }
     JsonNode made =

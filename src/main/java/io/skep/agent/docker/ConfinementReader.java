@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Finds out whether an engine uses user namespaces or SELinux. */
 final class ConfinementReader {
-  /** The API tells the remapped root only by the name of the engine's directory. */
+  /** With userns-remap, the data root ends in {@code UID.GID}; the API shows them nowhere else. */
   private static final Pattern REMAPPED = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
 
   private ConfinementReader() {}

@@ -19,9 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the body of {@code POST /containers/create}. Fields that the spec leaves out are left out.
- */
+/** Builds the body of {@code POST /containers/create}, omitting fields that the spec omits. */
 final class ContainerJson {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -34,7 +32,7 @@ final class ContainerJson {
     this.version = version;
   }
 
-  /** The body without its networks. */
+  /** Returns the body without its network settings. */
   static ObjectNode of(ContainerRequest request, EngineApiVersion version) {
     ContainerJson json = new ContainerJson(request, version);
     json.process(request.spec());
@@ -47,7 +45,10 @@ final class ContainerJson {
     return json.body;
   }
 
-  /** The input ends when its client's does. Engines before API 1.42 ignore the size. */
+  /**
+   * Sets up a {@code skep run} container: stdin closes when the client's does, and the console gets
+   * the client's size, which engines before API 1.42 ignore.
+   */
   private void oneOff() {
     body.put("StdinOnce", request.spec().openStdin());
     String size = request.labels().getOrDefault(OneOff.CONSOLE, "");
@@ -68,7 +69,7 @@ final class ContainerJson {
     text("StopSignal", spec.stopSignal());
     Long grace = spec.stopGracePeriod();
     if (grace != null) {
-      // When the engine itself stops, it waits this long for the container, by default 10 s.
+      // Applies when the engine itself shuts down; the default is 10 s.
       body.put("StopTimeout", Math.min(Math.ceilDiv(grace, NANOS_PER_SECOND), Integer.MAX_VALUE));
     }
     body.put("Tty", spec.tty());

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the containers of the engine by their {@linkplain TaskLabels#current current} labels. */
+/** Lists containers by label. One that a later task has reused matches that task's ID. */
 record ContainerLists(EngineApi api) {
   List<ContainerSummary> list(Map<String, @Nullable String> labels) {
     String wanted =
@@ -19,7 +19,7 @@ record ContainerLists(EngineApi api) {
     if (task == null) {
       return list(wanted);
     }
-    // The engine knows only the first task of a reused container by label.
+    // A reused container keeps its first task's label, so fall back to searching by name.
     return Stream.of(wanted, EngineNetworks.filter("name", "\\." + task + "$"))
         .map(
             filter ->

@@ -19,18 +19,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attaches containers to networks of their engine. The first network is part of the create request;
- * the container is connected to the others afterwards, because engines before API 1.44 accept only
- * one.
+ * Attaches a new container to its networks. The first network is part of the create request; the
+ * container is connected to the others afterwards, because engines before API 1.44 accept only one.
+ * Overlays have no route to the outside, so their containers may also join the gateway network
+ * ({@code docker_gwbridge}).
  */
 final class ContainerNetworking {
   private static final String DEFAULT = "default";
 
-  /**
-   * A network and the container's endpoint settings in it.
-   *
-   * @param mode value for the container's {@code NetworkMode}
-   */
+  /** A network to join, with the container's {@code NetworkMode} and endpoint settings for it. */
   record Joined(String name, String mode, ObjectNode endpoint) {}
 
   private final EngineNetworks networks;
@@ -54,7 +51,7 @@ final class ContainerNetworking {
       body.withObject("/HostConfig").put("NetworkMode", own);
       return List.of();
     }
-    // Overlays are made first, so that the engine chooses other subnets for its own bridges.
+    // Create overlays first, so that the engine picks other subnets for its own bridges.
     List<EngineOverlay> overlays =
         request.overlays().stream().map(each -> made.ensure(each.network())).toList();
     List<Joined> joined = new ArrayList<>();
@@ -123,7 +120,7 @@ final class ContainerNetworking {
     return network;
   }
 
-  /** A task of {@code skep run} must not take the names and the address of its service. */
+  /** Builds an endpoint. A {@code skep run} task does not get its service's aliases or address. */
   private static ObjectNode endpoint(LocalNetwork network, ContainerRequest request) {
     boolean oneOff = request.labels().containsKey(OneOff.LABEL);
     ObjectNode endpoint = endpoint(oneOff ? null : network.aliases(), null);

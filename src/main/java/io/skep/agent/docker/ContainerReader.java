@@ -48,7 +48,10 @@ final class ContainerReader {
         config.at("/Healthcheck/StartInterval").asLong() > 0);
   }
 
-  /** Of two failed checks, the earlier: the last may have failed because the container ended. */
+  /**
+   * Returns the output of the failing health check; empty if the last check passed. If the last two
+   * failed, uses the earlier, because the last may have failed only because the container exited.
+   */
   private static String failedCheck(JsonNode checks) {
     String output = "";
     for (int back = 1; back <= 2; back++) {
@@ -76,9 +79,7 @@ final class ContainerReader {
             .collect(Collectors.toSet()));
   }
 
-  /**
-   * Parses one element of {@code /containers/json} for its name; links add names with two slashes.
-   */
+  /** Parses one element of {@code /containers/json}, skipping link names ({@code /a/b}). */
   static NetworkEngine.Listed named(JsonNode json) {
     String name =
         json.path("Names")
@@ -108,7 +109,7 @@ final class ContainerReader {
     };
   }
 
-  /** Returns the {@linkplain TaskLabels#current current} labels of a listed container. */
+  /** Returns a listed container's labels; if a later task has reused it, with that task's ID. */
   static Map<String, String> labels(JsonNode listed) {
     return TaskLabels.current(TextNode.valueOf(named(listed).name()), listed.path("Labels"));
   }

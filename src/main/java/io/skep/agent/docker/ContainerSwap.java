@@ -13,13 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Implements {@link Engine#reuse}. The new container is the pattern for the earlier one's networks,
- * so it is removed only after they have been copied, and any step can be repeated.
+ * Implements {@link Engine#reuse}: the stopped container of a previous task takes over the name and
+ * networks of a newly created one. The new container is removed only after its networks have been
+ * copied, so that every step can be retried.
  */
 record ContainerSwap(EngineApi api, Engine engine) {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
-  /** Returns the {@linkplain #outdatedSetting setting} that prevents it, if there is one. */
+  /** Swaps the containers, or returns the {@linkplain #outdatedSetting setting} preventing it. */
   Optional<String> swap(String earlierId, String name) {
     JsonNode earlier = api.find(path(earlierId, "/json")).orElse(null);
     if (earlier == null) {
@@ -39,9 +40,9 @@ record ContainerSwap(EngineApi api, Engine engine) {
   }
 
   /**
-   * Names a setting with which the earlier container cannot work any more. Both containers have the
-   * same spec, so only what the node fills in can differ. The engine's defaults, such as its log
-   * options, do not count: under Compose, too, a container keeps those that it was created with.
+   * Names a setting of the previous container that no longer works. Both containers have the same
+   * spec, so only values that the node fills in can differ. Engine defaults, such as log options,
+   * are ignored, because under Compose a container also keeps those it was created with.
    */
   static Optional<String> outdatedSetting(JsonNode earlier, JsonNode fresh) {
     if (!joinedContainers(earlier).equals(joinedContainers(fresh))) {
@@ -56,7 +57,7 @@ record ContainerSwap(EngineApi api, Engine engine) {
     if (!sources(fresh).containsAll(sources(earlier))) {
       return Optional.of("mounts");
     }
-    // An entry for its own service in /etc/hosts must still have its address.
+    // The /etc/hosts entry for the container's own service must still have its address.
     List<String> addresses = fresh.at(NETWORKS).findValuesAsText("IPv4Address");
     List<String> hosts = texts(fresh.at("/HostConfig/ExtraHosts")).toList();
     return texts(earlier.at("/HostConfig/ExtraHosts"))
@@ -72,14 +73,14 @@ record ContainerSwap(EngineApi api, Engine engine) {
         .toList();
   }
 
-  /** An upgrade of the engine changes how it writes empty values. */
+  /** Compares a field. All empty values are equal, because their form varies by engine version. */
   private static boolean differ(JsonNode earlier, JsonNode fresh, String field) {
     JsonNode before = earlier.path("HostConfig").path(field);
     JsonNode now = fresh.path("HostConfig").path(field);
     return !before.equals(now) && !(before.isEmpty() && now.isEmpty());
   }
 
-  /** Returns what is mounted by name or path. The folder of a task's secrets is named after it. */
+  /** Returns the mount sources, minus the task ID that is in the path of the task's secrets. */
   private static Set<String> sources(JsonNode container) {
     String task = container.at("/Config/Labels").path(TaskLabels.TASK_ID).asText();
     return Stream.concat(
@@ -91,13 +92,14 @@ record ContainerSwap(EngineApi api, Engine engine) {
   }
 
   /**
-   * Connects the container anew even to the same networks, as the engine may have created them
-   * again with other IDs.
+   * Gives the previous container the new one's networks. Reconnects even to networks that both
+   * have, because the engine may have recreated them with other IDs.
    */
   private void copyNetworks(JsonNode fresh, JsonNode earlier) {
     String id = earlier.path("Id").asText();
     EngineNetworks networks = new EngineNetworks(api);
-    // An overlay network gets another name on the engine when a namesake comes or goes.
+    // Leave the other networks, except those a user connected. An overlay's name on the engine
+    // changes when a local network of the same name is created or removed.
     earlier
         .at(NETWORKS)
         .propertyStream()
@@ -125,13 +127,13 @@ record ContainerSwap(EngineApi api, Engine engine) {
     }
   }
 
-  /** Whether a user has connected the container to this network of the engine's own. */
+  /** Whether the endpoint is in a still existing network that the swarm does not manage. */
   private static boolean isOfUser(JsonNode network, JsonNode endpoint) {
     return EngineNetworks.swarmId(network).isEmpty()
         && network.path("Id").asText().startsWith(endpoint.path("NetworkID").asText());
   }
 
-  /** Without force, the engine disconnects no container from a network that it has removed. */
+  /** Uses force, without which the engine cannot disconnect from a network that was removed. */
   private void forget(String network, String container) {
     api.post(
         "/networks/" + UrlText.encode(network) + "/disconnect",

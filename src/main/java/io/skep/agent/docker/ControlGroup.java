@@ -8,17 +8,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The folders in which the kernel accounts for a container.
- *
- * @param unified whether they are of cgroup v2
- */
+/** A container's cgroup directories, from which its CPU and memory usage are read. */
 record ControlGroup(Path cpu, Path memory, boolean unified) {
   /**
-   * Finds those of a container's process; empty if they are not the container's, as when the engine
-   * sees other process ids than this daemon.
+   * Finds the cgroup of a container's process; empty if the process is not the container's, as when
+   * the engine and this daemon are in different PID namespaces.
    *
-   * @param root where {@code proc} and {@code sys} are
+   * @param root the directory that contains {@code proc} and {@code sys}
    */
   static Optional<ControlGroup> of(Path root, long pid, String container) throws IOException {
     Path mounts = root.resolve("sys/fs/cgroup");
@@ -27,7 +23,7 @@ record ControlGroup(Path cpu, Path memory, boolean unified) {
       String[] parts = line.split(":", 3);
       int named = parts.length < 3 ? -1 : parts[2].indexOf(container);
       if (named > 0) {
-        // A container may move its first process into a group below its own.
+        // Cut the path after the container's ID, because its init may be in a child cgroup.
         int end = parts[2].indexOf('/', named);
         String group = parts[2].substring(1, end < 0 ? parts[2].length() : end);
         for (String controller : parts[1].split(",", -1)) {

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * Has every engine create the missing source of a bind mount with {@code CreateMountpoint}. Older
- * ones do so only for {@code Binds}, whose notation has no way to write a colon.
+ * Emulates the {@code CreateMountpoint} option on older engines, which create a missing bind source
+ * only for entries of {@code Binds}. Paths with a colon cannot be written there.
  */
 final class CreatedPaths {
   private CreatedPaths() {}
@@ -29,7 +29,10 @@ final class CreatedPaths {
         && !(mount.path("Source").asText() + mount.path("Target").asText()).contains(":");
   }
 
-  /** Without a propagation the engine chooses one that also suits a path above its own data. */
+  /**
+   * Formats a {@code Binds} entry. Omits the default propagation, so that the engine can choose one
+   * that also works for a parent of its data root.
+   */
   private static String bind(JsonNode mount) {
     String propagation = mount.at("/BindOptions/Propagation").asText("rprivate");
     return "%s:%s:%s%s"

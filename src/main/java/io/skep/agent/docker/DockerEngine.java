@@ -71,22 +71,15 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final DockerExchange exchange;
   private final HostRoutes routes = new HostRoutes();
 
-  /** Kept until the events end, as only a restart of the engine changes it. */
+  /** Cached until the event stream ends, because only an engine restart changes the value. */
   private volatile @Nullable Confinement confinement;
 
-  /**
-   * Creates a client for the engine at {@code unix:///path} or {@code tcp://host:port}; connects on
-   * first use.
-   */
+  /** Creates a client for {@code unix:///path} or {@code tcp://host:port}; connects lazily. */
   public DockerEngine(URI address) {
     this(address, List.of());
   }
 
-  /**
-   * Creates a client for the engine of a node.
-   *
-   * @param resources the node's generic resources; if empty, those that the engine reports are used
-   */
+  /** Creates a client. Non-empty {@code resources} replace the engine's generic resources. */
   public DockerEngine(URI address, List<GenericResource> resources) {
     this.resources = List.copyOf(resources);
     this.local = "unix".equals(address.getScheme());
@@ -138,7 +131,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       if (e.isTemporary()) {
         throw e;
       }
-      return EngineApi.JSON.createArrayNode(); // A proxy before the engine may forbid this route.
+      // A proxy in front of the engine may forbid this endpoint.
+      return EngineApi.JSON.createArrayNode();
     }
   }
 
@@ -198,7 +192,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public boolean isRemoteVolume(String name) {
-    // Only other drivers allow other names.
+    // Only volume plugins allow names with other characters.
     return !name.matches("[\\w.-]+")
         || api.find("/volumes/" + name)
             .filter(
@@ -366,7 +360,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
   }
 
-  /** An engine that is stopping can tell later. One that fails twice while it answers cannot. */
+  /**
+   * Finds why a container ended, trying twice. If the engine is shutting down, the error is
+   * temporary. If it is up and fails both times, the error is permanent.
+   */
   private Optional<Ending> endingOf(JsonNode container) {
     for (boolean last = false; ; last = true) {
       try {
@@ -434,7 +431,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         JsonNode actor = event.path("Actor");
         String task = TaskLabels.taskId(actor.at("/Attributes/name"), actor.path("Attributes"));
         String action = event.path("Action").asText();
-        // Only a container with Compose's rules is expected to start twice.
+        // Report starts only for Compose-style containers, as no others are restarted in place.
         if (!action.equals("start") || actor.path("Attributes").has(ComposeService.LABEL)) {
           watcher.event(new EngineEvent(actor.path("ID").asText(), task, action));
         }

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The images of a Docker Engine, in its classic store or in that of containerd. */
+/** Implements {@link ImageStore} for a Docker Engine with the classic or containerd image store. */
 record DockerImages(EngineApi api, boolean local) implements ImageStore {
   private static final String EVENTS =
       "{\"type\":[\"image\"],\"event\":[\"load\",\"tag\",\"delete\"]}";
@@ -53,7 +53,7 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
         .toList();
   }
 
-  /** With containerd, a name with a digest may be among the tags. */
+  /** Parses an inspected image. With containerd, {@code RepoTags} may contain digest references. */
   private static LocalImage read(JsonNode image) {
     List<String> names =
         Stream.of("RepoTags", "RepoDigests")
@@ -75,7 +75,7 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
         .collect(Collectors.toSet());
   }
 
-  /** Without force, the engine takes an image with several names only name by name. */
+  /** Removes an image. Without force, one with several names must be removed name by name. */
   @Override
   public void remove(LocalImage image) {
     try {

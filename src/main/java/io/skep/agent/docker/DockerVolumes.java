@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The volumes of the Docker Engine at an address. */
+/** Implements {@link VolumeStore} for the Docker Engine at {@code address}. */
 record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   private static final Logger LOG = LoggerFactory.getLogger(DockerVolumes.class);
 
@@ -73,7 +73,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
         throw e;
       }
       if (e.kind() == EngineException.Kind.REFUSED) {
-        // Engine 20.10 removes no volume if a link leads out of its data root.
+        // Engine 20.10 refuses to remove a volume if a symlink leads out of its data root.
         LOG.warn("the empty volume {} stays: {}", name, e.words());
       }
     }
@@ -82,7 +82,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   @Override
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
     JsonNode containers = api.get("/containers/json", QueryString.of("all", 1));
-    // The engine runs programs to answer /info, so it is asked only if a bind mount may match.
+    // /info is slow, as the engine runs programs for it; call it only if a bind mount may match.
     boolean mayBind =
         containers
             .valueStream()
@@ -111,7 +111,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
     return users;
   }
 
-  /** A bind mount of a volume's directory writes to it as well. */
+  /** Whether the mount uses the volume, by name or as a bind mount of the volume's directory. */
   private static boolean is(JsonNode mount, String name, String folder) {
     return mount.path("Name").asText().equals(name)
         || (mount.path("Source").asText() + "/").startsWith(folder + name + "/");

@@ -12,21 +12,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds out what has ended a container. The engine does not record this, and the exit code does not
- * show it: a program that handles SIGTERM may exit with 0, and any program may exit with 137.
+ * Finds out why a container ended. The engine does not record this, and the exit code does not show
+ * it: a program that handles SIGTERM may exit with 0, and any program may exit with 137.
  *
- * <p>An engine recreates its network {@code bridge} at each start, after it has dealt with the
- * containers of its previous run. So a container that ended before the network was created was
- * stopped along with the engine. So was one of whose start and end the engine has no event,
- * although it has dropped none; this holds whatever the clock shows. Stops by a user are found in
- * the engine's events, of which it keeps the last 256. If neither source has an answer, the
- * container counts as having ended by itself.
+ * <p>An engine recreates its {@code bridge} network at each start, after cleaning up the containers
+ * of its previous run. So a container that ended before that network was created was stopped along
+ * with the engine. The same holds, regardless of the clock, if the engine has no start or die event
+ * for the container and has not dropped any events. Stops by a user are found in the engine's last
+ * 256 events. Otherwise the container counts as having exited on its own.
  */
 final class Endings {
   private static final int SIGKILL = Signals.KILL;
   private static final Set<Integer> DEADLY = Set.of(2, 3, SIGKILL, 15);
 
-  /** The exit code of a process that a signal has ended is this number plus the signal's. */
+  /** A process killed by a signal exits with this number plus the signal's number. */
   private static final int SIGNALLED = 128;
 
   private final EngineApi api;
@@ -43,11 +42,7 @@ final class Endings {
     this.clock = clock;
   }
 
-  /**
-   * Returns what has ended this container; empty if its program ended by itself.
-   *
-   * @param container a response of {@code /containers/{id}/json}
-   */
+  /** Returns why an inspected container ended; empty if its program exited on its own. */
   Optional<Ending> of(JsonNode container) {
     Instant ended = Instant.parse(container.at("/State/FinishedAt").asText());
     String id = container.path("Id").asText();
@@ -59,7 +54,7 @@ final class Endings {
     if (has(recent, "die")) {
       return of(container, recent, ended);
     }
-    // The clock may have been set back, which hides events behind the present time.
+    // Read all events, because a clock that was set back makes some lie in the future.
     List<JsonNode> all = past.all();
     List<JsonNode> events = ofLastRun(all, id);
     boolean isOfEarlierEngine =
@@ -75,7 +70,7 @@ final class Endings {
         .map(it -> it.at(ended));
   }
 
-  /** The event {@code stop} follows the container's end, so it may not be there yet. */
+  /** Detects a stop or kill by a client. Checks signals first, as the stop event may come late. */
   private static Optional<Ending> byClient(JsonNode container, List<JsonNode> events) {
     int stopSignal = Signals.number(container.at("/Config/StopSignal").asText());
     int code = container.at("/State/ExitCode").asInt();
@@ -91,7 +86,7 @@ final class Endings {
     return has(events, "stop") ? Optional.of(Ending.of(Kind.STOPPED)) : Optional.empty();
   }
 
-  /** The engine may learn of the kill only after the exit, and then does not set the flag. */
+  /** Detects an OOM kill. {@code OOMKilled} stays unset if the engine learns of it too late. */
   private static Optional<Ending> byKernel(JsonNode container, List<JsonNode> events) {
     boolean killed =
         container.at("/State/ExitCode").asInt() != 0
@@ -122,7 +117,7 @@ final class Endings {
     return run;
   }
 
-  /** A start that lies in the future shows that the clock was set back, and says nothing. */
+  /** Whether the time precedes the engine's start; false if the clock is now before that start. */
   private boolean isBeforeEngineStart(Instant ended) {
     return api.find("/networks/bridge")
         .map(bridge -> Instant.parse(bridge.path("Created").asText()))

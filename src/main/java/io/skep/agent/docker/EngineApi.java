@@ -70,7 +70,7 @@ final class EngineApi implements Closeable {
         : URI.create(form.formatted(given.getScheme(), called, given.getPort()));
   }
 
-  /** The negotiated API version; negotiated again after the engine was unreachable. */
+  /** Returns the negotiated API version. Negotiates again after a connection failure. */
   EngineApiVersion version() {
     EngineApiVersion known = version;
     if (known == null) {
@@ -91,7 +91,7 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Gets an object that may not exist. */
+  /** Gets an object; empty if the engine responds with 404. */
   Optional<JsonNode> find(String path) {
     try {
       return Optional.of(get(path, QueryString.NONE));
@@ -103,7 +103,7 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** The objects in a streaming response. */
+  /** Iterates over the JSON objects of a streaming response. */
   static MappingIterator<JsonNode> values(Response response) throws IOException {
     return JSON.readerFor(JsonNode.class).readValues(response.getBody());
   }
@@ -176,7 +176,7 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Handles a failed connection. The engine may come back in another version. */
+  /** Wraps a connection failure. Resets the API version, as the engine may return upgraded. */
   EngineException broken(Throwable why) {
     version = null;
     String words = Objects.requireNonNullElse(why.getMessage(), "the connection was closed");
@@ -198,8 +198,8 @@ final class EngineApi implements Closeable {
 
   /**
    * Maps an error response to an exception. An engine that is shutting down still serves open
-   * connections, but fails all requests. This says nothing about the container, so it counts as
-   * unavailable and the call can be repeated on the next engine.
+   * connections, but fails all requests. Such a failure counts as unavailable, so that the call is
+   * retried after the engine has restarted.
    */
   private EngineException refusal(int status, String message) {
     return switch (status) {
@@ -214,11 +214,11 @@ final class EngineApi implements Closeable {
   }
 
   /**
-   * Puts {@code unauthorized} or {@code denied} before a registry's refusal, as the classic image
-   * store does. That of containerd passes on only the registry's own words or its status line, by
-   * which {@link io.skep.model.image.PullFailure} could not know a refused login.
+   * Prefixes a registry's error with {@code unauthorized} or {@code denied}, as the classic image
+   * store does. The containerd store passes on only the registry's message or status line, from
+   * which {@link io.skep.model.image.PullFailure} could not recognize a rejected login.
    *
-   * @param status that of the engine's response
+   * @param status the HTTP status of the engine's response
    */
   static String withCode(int status, String message) {
     Matcher line = REGISTRY_STATUS.matcher(message);
@@ -234,8 +234,8 @@ final class EngineApi implements Closeable {
   }
 
   /**
-   * Throws if the engine is shutting down. It would still begin to start a container, and leave its
-   * file system mounted, so that no later engine could remove the container.
+   * Throws if the engine is shutting down. Such an engine would still begin to start a container
+   * and leave its file system mounted, so that the container could never be removed.
    */
   void requireListening() {
     if (!isListening()) {
@@ -252,7 +252,7 @@ final class EngineApi implements Closeable {
     return SocketChannel.open(address);
   }
 
-  /** Only an answer on a new connection counts, as systemd keeps the socket itself open. */
+  /** Pings the engine on a new connection. Connecting is no proof, as systemd holds the socket. */
   private boolean isListening() {
     try (SocketChannel fresh = connect();
         Selector answers = Selector.open()) {

@@ -7,7 +7,7 @@ record EngineApiVersion(int major, int minor) implements Comparable<EngineApiVer
   /** The highest version that this client supports; image mounts need 1.48. */
   static final EngineApiVersion HIGHEST = new EngineApiVersion(1, 51);
 
-  /** From this version on, all engines create the source of a mount if they are asked to. */
+  /** The first version in which all engines honor a bind mount's {@code CreateMountpoint}. */
   static final EngineApiVersion CREATE_MOUNTPOINT = new EngineApiVersion(1, 44);
 
   /** The first version with a start interval in health checks. */
@@ -16,10 +16,7 @@ record EngineApiVersion(int major, int minor) implements Comparable<EngineApiVer
   /** The first version that lets a client choose the network of a container's default route. */
   static final EngineApiVersion GATEWAY_PRIORITY = new EngineApiVersion(1, 48);
 
-  /**
-   * The version to use with an engine that supports the versions from {@code least} to {@code
-   * most}.
-   */
+  /** Returns the version to use with an engine that supports the given range of versions. */
   static EngineApiVersion spokenWith(String most, String least) {
     EngineApiVersion theirs = parse(most);
     EngineApiVersion spoken = theirs.compareTo(HIGHEST) < 0 ? theirs : HIGHEST;

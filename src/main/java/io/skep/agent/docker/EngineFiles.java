@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a directory of the engine. The daemon's unit mounts it read-only and its container hides
- * it, so the way leads through the root of the process that listens on the engine's socket: the
- * engine, or systemd for it.
+ * Finds a path by which this process can write to a directory of the engine. The daemon's systemd
+ * unit mounts the directory read-only, and its container does not mount it at all. So the path goes
+ * through {@code /proc/PID/root} of the process that listens on the engine's socket, which is the
+ * engine or systemd.
  */
 final class EngineFiles {
   private static final int AF_UNIX = 1;
@@ -37,9 +38,10 @@ final class EngineFiles {
   private EngineFiles() {}
 
   /**
-   * Returns a path without symbolic links below that root, or else below this process's own.
+   * Returns the directory's path, free of symlinks, under the listener's root or else under this
+   * process's root.
    *
-   * @param proof the name of a file that the directory has
+   * @param proof the name of a file that must exist in the directory
    */
   static Optional<Path> find(String socket, String directory, String proof) {
     return Stream.of(Path.of("/proc/" + listener(socket) + "/root"), Path.of("/"))
@@ -48,7 +50,7 @@ final class EngineFiles {
         .findFirst();
   }
 
-  /** The kernel would follow an absolute link from this process's root. */
+  /** Resolves a path as if chrooted to {@code root}, so that absolute symlinks stay below it. */
   static Optional<Path> below(Path root, Path absolute) {
     Path path = absolute;
     int links = 0;
@@ -74,7 +76,7 @@ final class EngineFiles {
     return Optional.of(Path.of(root.toString(), path.normalize().toString()));
   }
 
-  /** Returns the id of the process; 0 if it is not known, or in another namespace. */
+  /** Returns the PID of the socket's listener; 0 if unknown or in another PID namespace. */
   private static int listener(String socket) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment address = arena.allocate(SOCKADDR_UN + 4L * socket.length(), Short.BYTES);

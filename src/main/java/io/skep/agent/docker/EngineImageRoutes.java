@@ -11,7 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gives the exchange of images its calls to the engine. */
+/** Implements {@link ImageRoutes}, the API calls for image transfers, with an {@link EngineApi}. */
 record EngineImageRoutes(EngineApi api) implements ImageRoutes {
   @Override
   public Optional<JsonNode> find(String path) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The engine's calls about networks, which it describes as JSON. */
+/** A client for the engine's {@code /networks} API. Networks are passed as the engine's JSON. */
 final class EngineNetworks {
   private static final Set<String> ENDED = Set.of("exited", "dead", "removing");
 
@@ -27,17 +27,17 @@ final class EngineNetworks {
     return network.path("Name").asText();
   }
 
-  /** The value of {@link TaskLabels#NETWORK_ID}; empty if this node has not made the network. */
+  /** Returns the network's ID in the swarm; empty if this node did not create the network. */
   static String swarmId(JsonNode network) {
     return network.path("Labels").path(TaskLabels.NETWORK_ID).asText();
   }
 
-  /** Whether the engine is Docker 28 or later, which lets clients choose routes and names. */
+  /** Whether the engine is Docker 28 or later, with gateway priorities and interface names. */
   boolean isRecent() {
     return api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY);
   }
 
-  /** The engine's setting {@code default-address-pools}; missing if it has the usual ones. */
+  /** Returns the engine's {@code default-address-pools}; a missing node if it has the defaults. */
   JsonNode pools() {
     return api.get("/info", QueryString.NONE).path("DefaultAddressPools");
   }
@@ -46,7 +46,7 @@ final class EngineNetworks {
     return api.get("/networks", QueryString.NONE).valueStream().toList();
   }
 
-  /** Those with a label, given as {@code KEY} or {@code KEY=VALUE}. */
+  /** Lists the networks that have a label, given as {@code KEY} or {@code KEY=VALUE}. */
   List<JsonNode> labelled(String label) {
     return api.get("/networks", QueryString.of("filters", filter("label", label)))
         .valueStream()
@@ -68,7 +68,7 @@ final class EngineNetworks {
     api.post("/networks/create", QueryString.NONE, body);
   }
 
-  /** A swarm takes {@code 10.1.0.5/24} for {@code 10.1.0.0/24}, but newer engines refuse it. */
+  /** Turns {@code 10.1.0.5/24}, which Swarm accepts but newer engines reject, into a subnet. */
   private static void mask(JsonNode pool) {
     for (String field : List.of("Subnet", "IPRange")) {
       String block = StrictAddresses.shownBlock(pool.path(field).asText());
@@ -91,19 +91,19 @@ final class EngineNetworks {
     return !members(network).stream().allMatch(EngineNetworks::isEndedTask);
   }
 
-  /** Whether a listed container is that of a task which will not run again. */
+  /** Whether a listed container belongs to a task and has ended. */
   static boolean isEndedTask(JsonNode container) {
     return container.path("Labels").has(TaskLabels.TASK_ID)
         && ENDED.contains(container.path("State").asText());
   }
 
-  /** The containers in a network, running or not. */
+  /** Lists the containers in a network, running or not. */
   private List<JsonNode> members(JsonNode network) {
     QueryString query = QueryString.of("all", 1).and("filters", filter("network", name(network)));
     return api.get("/containers/json", query).valueStream().toList();
   }
 
-  /** Returns whether the network is gone; the engine keeps one with running containers. */
+  /** Returns whether the network is gone; the engine refuses to remove one that is in use. */
   boolean remove(JsonNode network) {
     try {
       api.delete("/networks/" + network.path("Id").asText(), QueryString.NONE);
@@ -141,7 +141,7 @@ final class EngineNetworks {
     }
   }
 
-  /** Disconnects the containers that belong to no task, running or not; returns their ids. */
+  /** Disconnects the containers that belong to no task, running or not; returns their IDs. */
   List<String> disconnectPlain(JsonNode network) {
     List<String> plain =
         members(network).stream()
@@ -152,7 +152,6 @@ final class EngineNetworks {
     return plain;
   }
 
-  /** Whether a container runs in the network. */
   boolean isActive(JsonNode network) {
     return named(network.path("Id").asText())
         .filter(inspected -> !inspected.path("Containers").isEmpty())

@@ -16,19 +16,21 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Connects containers of overlay networks to the gateway network, and disconnects them. Called
- * within {@link MadeNetworks#alone}, but for {@link #beforeStart}.
+ * Connects containers of overlay networks to the gateway network ({@code docker_gwbridge}), their
+ * route to the outside, and disconnects them. Each endpoint carries {@link GatewayMasks}, dummy
+ * links that hide gateway addresses from DNS. Callers hold the lock of {@link MadeNetworks}, except
+ * for {@link #beforeStart}.
  */
 final class GatewayEndpoints {
   /**
-   * The engine takes a container whose name begins like this for an endpoint of its own in {@code
-   * docker_gwbridge}, and removes it from there. It leaves through the mesh's bridge instead.
+   * The engine mistakes a container with this name prefix for its own endpoint in {@code
+   * docker_gwbridge} and disconnects it. Such a container uses the routing mesh's bridge instead.
    */
   private static final String ENGINES_OWN = "gateway_";
 
   /**
-   * The interface of a plain container. With a name such as {@code eth1}, it could fail to restart
-   * once it has joined another network, to which the engine may give that name first.
+   * The interface name in a standalone container. With a name such as {@code eth1}, a restart could
+   * fail after the container joins another network, which may get that name first.
    */
   private static final String PLAIN_DEVICE = GatewayNetwork.DEVICES + "0";
 
@@ -44,7 +46,7 @@ final class GatewayEndpoints {
     this.masks = new GatewayMasks(api);
   }
 
-  /** Makes sure that the gateway network for a container of this name exists; returns its name. */
+  /** Ensures that the gateway network for the named container exists; returns its name. */
   String ensureFor(String container) {
     if (container.startsWith(ENGINES_OWN)) {
       made.ensureMesh();
@@ -54,11 +56,7 @@ final class GatewayEndpoints {
     return OverlayNames.GATEWAY_BRIDGE;
   }
 
-  /**
-   * The settings of a task's endpoint in the gateway network.
-   *
-   * @param device the name of its interface, where the engine lets clients choose it
-   */
+  /** Builds a task's gateway endpoint. Engines before Docker 28 choose the interface name. */
   ObjectNode endpointOfTask(String name, String hostname, String device, int priority) {
     masks.expect(name, hostname);
     return endpoint(device, priority);
@@ -75,7 +73,7 @@ final class GatewayEndpoints {
     return endpoint;
   }
 
-  /** See {@link io.skep.agent.engine.NetworkEngine#alignGateway}. */
+  /** Connects or disconnects a container as needed; returns whether it is or was in an overlay. */
   boolean align(String container) {
     return api.find("/containers/" + UrlText.encode(container) + "/json")
         .map(this::align)
@@ -115,12 +113,11 @@ final class GatewayEndpoints {
     return ours || !gateway.isEmpty();
   }
 
-  /** Whether an endpoint that the engine describes is one of these. */
   static boolean isOne(JsonNode endpoint) {
     return endpoint.path("DriverOpts").has(EndpointOptions.GATEWAY);
   }
 
-  /** See {@link io.skep.agent.engine.NetworkEngine#beforeStart}. */
+  /** Updates the masks of a stopped container's gateway endpoint, if it has one. */
   void beforeStart(String container, Supplier<List<String>> coming) {
     String path = "/containers/" + UrlText.encode(container) + "/json";
     if (api.find(path).filter(GatewayEndpoints::waitsWithOne).isPresent()) {
@@ -140,7 +137,7 @@ final class GatewayEndpoints {
             .anyMatch(GatewayEndpoints::isOne);
   }
 
-  /** The engine cannot change the links of an endpoint. Returns whether it was made anew. */
+  /** Recreates an endpoint with outdated masks, as links cannot be changed; true if it did. */
   private boolean renewMasks(JsonNode container, List<String> coming) {
     masks.note(container);
     masks.await(coming);
@@ -159,7 +156,7 @@ final class GatewayEndpoints {
     return false;
   }
 
-  /** Takes plain containers out of the networks of the swarm, and out of the gateway network. */
+  /** Disconnects standalone containers from all overlays and from the gateway network. */
   void disconnectAll() {
     Set<String> containers = new TreeSet<>();
     for (JsonNode network : networks.labelled(TaskLabels.NETWORK_ID)) {
@@ -170,7 +167,7 @@ final class GatewayEndpoints {
     containers.forEach(this::align);
   }
 
-  /** Until a container starts, it knows a network as its user wrote it, which may be by id. */
+  /** Finds a network by name or ID prefix, as a created container may refer to it by either. */
   private static Optional<JsonNode> among(List<JsonNode> all, String key) {
     return all.stream()
         .filter(network -> EngineNetworks.name(network).equals(key))

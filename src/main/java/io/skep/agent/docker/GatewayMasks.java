@@ -17,31 +17,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the engine's resolver from answering with addresses in the gateway network. It knows the
- * name, short id and host name of every container there, whatever their overlays, and prefers that
- * network to internal ones. It skips a network for a name that is a link of the asking endpoint, so
- * each container gets links that lead nowhere. They serve until the node answers first.
+ * Keeps the engine's DNS server from answering with addresses in the gateway network ({@code
+ * docker_gwbridge}). That server knows the name, short ID and host name of every container there,
+ * regardless of overlay, and prefers that network to internal ones. But it skips a network if the
+ * queried name is a link alias of the querying endpoint. So each endpoint gets a mask, a link to a
+ * nonexistent container, for each such name. Masks matter only just after a container starts, until
+ * its queries are redirected to this node's DNS server.
  *
- * <p>Called within {@link MadeNetworks#alone}.
+ * <p>Callers hold the lock of {@link MadeNetworks}.
  */
 final class GatewayMasks {
   private static final String NOWHERE = "skep-masked:";
   private static final Pattern NAME = Pattern.compile("[\\w.-]+");
 
-  /** How long the list of containers counts. Those that this node connects are added at once. */
+  /** How long the container list is cached. Containers that this node connects are added to it. */
   private static final Duration FRESH = Duration.ofSeconds(2);
 
-  /** Few programs know such names when they start, and each makes all later containers larger. */
+  /** Few programs look up generated names at startup, and each mask enlarges later containers. */
   private static final int MOST_GENERATED = 200;
 
   private static final String MEMBERS =
       "{\"network\":[\"" + OverlayNames.GATEWAY_BRIDGE + "\",\"" + OverlayJson.MESH_NAME + "\"]}";
 
-  /**
-   * A container in the gateway network.
-   *
-   * @param id empty before it has been created
-   */
+  /** A container in the gateway network. The ID is empty until the container has been created. */
   private record Member(String name, String id, String hostname, boolean task) {
     String shortId() {
       return id.substring(0, Math.min(12, id.length()));
@@ -58,7 +56,7 @@ final class GatewayMasks {
 
   private final EngineApi api;
 
-  /** By name, the newest first. */
+  /** Keyed by container name, newest first. */
   private SequencedMap<String, Member> members = new LinkedHashMap<>();
 
   private List<String> awaited = List.of();
@@ -68,18 +66,18 @@ final class GatewayMasks {
     this.api = api;
   }
 
-  /** Takes note of a task whose container is about to be created. */
+  /** Records a task whose container is about to be created. */
   void expect(String name, String hostname) {
     refresh();
     members.putFirst(name, new Member(name, "", hostname, true));
   }
 
-  /** Replaces the host names of the tasks that this node has got, with or without a container. */
+  /** Sets the host names of all tasks assigned to this node, with or without a container. */
   void await(List<String> hostnames) {
     awaited = List.copyOf(hostnames);
   }
 
-  /** Takes note of a container, as the engine describes it alone. */
+  /** Records a container, given the response of {@code /containers/ID/json}. */
   void note(JsonNode container) {
     refresh();
     Member member = inspected(container);
@@ -116,21 +114,21 @@ final class GatewayMasks {
     listed = System.nanoTime();
   }
 
-  /** Gives the settings of an endpoint the links for all containers that are known. */
+  /** Adds the masks for all known containers to an endpoint's settings. */
   void put(ObjectNode endpoint) {
     Stream<String> generated = members.values().stream().flatMap(Member::generated);
     links(Stream.concat(chosen(), generated.limit(MOST_GENERATED)))
         .forEach(endpoint.putArray("Links")::add);
   }
 
-  /** Whether an endpoint lacks a link for a name that a user has chosen. */
+  /** Whether an endpoint is missing the mask for a name that a user has chosen. */
   boolean isOutdated(JsonNode endpoint) {
     Set<String> has =
         endpoint.path("Links").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
     return !links(chosen()).allMatch(has::contains);
   }
 
-  /** The engine minds the case of a link, but not that of a name. */
+  /** Returns user-chosen names in several cases, as links are case-sensitive and DNS is not. */
   private Stream<String> chosen() {
     return Stream.concat(members.values().stream().flatMap(Member::chosen), awaited.stream())
         .flatMap(

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The network {@code docker_gwbridge}, through which containers of overlay networks reach the
- * outside. One that exists already, as Docker Swarm leaves it or as a user has prepared it, is
- * adopted. If it lacks an option, a copy with that option takes its place for the time being, and
- * carries the original's settings in a label.
+ * Manages the network {@code docker_gwbridge}, through which containers of overlay networks reach
+ * the outside. An existing one, left by Docker Swarm or prepared by a user, is adopted. If a
+ * required option is missing, the network is replaced by a copy with that option. The copy stores
+ * the original's settings in a label, so that the original can be restored.
  */
 final class GatewayNetwork {
-  /** How the names of containers' interfaces in this network begin, if not with {@code eth}. */
+  /** The prefix of container interface names in this network, where it is not {@code eth}. */
   static final String DEVICES = "ethgw";
 
-  /** Keeps {@code eth0} for the overlay, where the engine cannot name a single interface. */
+  /** Used to keep {@code eth0} for the overlay on engines that cannot name single interfaces. */
   private static final String PREFIX = "com.docker.network.container_iface_prefix";
 
   private static final List<String> SETTINGS =
@@ -45,7 +45,7 @@ final class GatewayNetwork {
     this.subnets = subnets;
   }
 
-  /** Creates or adopts the network. Throws (refused) if the existing one cannot serve. */
+  /** Creates or adopts the network. Throws {@link EngineException} if an existing one is unfit. */
   void ensure() {
     Optional<JsonNode> found = networks.named(GATEWAY_BRIDGE);
     if (found.isEmpty()) {
@@ -104,8 +104,8 @@ final class GatewayNetwork {
   }
 
   /**
-   * Removes the network that this node has made, unless a container needs it, and puts back the one
-   * that it stood for. Returns whether it is gone.
+   * Removes the network that this node created, unless a container needs it, and restores the
+   * original that it replaced, if any. Returns whether this node's network is gone.
    */
   boolean removeUnused(JsonNode ours) {
     String original = ours.path("Labels").path(TaskLabels.NETWORK_ORIGINAL).asText();

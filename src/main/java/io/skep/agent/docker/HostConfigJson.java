@@ -24,14 +24,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the {@code HostConfig} of a container. It never has a restart policy, as Skep restarts
- * tasks itself.
- */
+/** Builds a container's {@code HostConfig}. Sets no restart policy, as Skep restarts tasks. */
 final class HostConfigJson {
-  /**
-   * The smallest memory reservation that the engine accepts, in bytes. Smaller ones are left out.
-   */
+  /** The engine rejects smaller memory reservations, so they are omitted. */
   private static final long MIN_RESERVATION = 6L << 20;
 
   private final ObjectNode json = EngineApi.JSON.createObjectNode();
@@ -52,8 +47,8 @@ final class HostConfigJson {
   }
 
   /**
-   * Mounts a secret or config. Only {@code Binds} can ask the engine to give a file the SELinux
-   * label of its container, and that notation has no way to write a colon.
+   * Mounts a secret or config. With SELinux it uses {@code Binds}, the only way to have the engine
+   * relabel the file, unless the target has a colon, which {@code Binds} cannot express.
    */
   static void addFile(ObjectNode host, Mount file, Confinement confinement) {
     if (confinement.selinux() && !String.valueOf(file.target()).contains(":")) {
@@ -64,8 +59,8 @@ final class HostConfigJson {
   }
 
   /**
-   * Leaves out name servers that are no addresses, which an earlier release may have stored. No
-   * engine asks them, and newer ones refuse the container.
+   * Drops name servers that are not IP addresses, which an earlier release may have stored. No
+   * engine uses them, and newer engines reject the container.
    */
   static void dropUnreadableNameServers(ObjectNode host) {
     if (host.get("Dns") instanceof ArrayNode servers) {
@@ -73,7 +68,7 @@ final class HostConfigJson {
     }
   }
 
-  /** Sets the soft limit of memory, unless the engine would refuse it beside the hard one. */
+  /** Sets the soft memory limit, unless it is too small or exceeds the hard limit. */
   static void reserveMemory(ObjectNode host, long bytes) {
     long limit = host.path("Memory").asLong();
     if (bytes >= MIN_RESERVATION && (limit == 0 || bytes <= limit)) {
@@ -81,7 +76,7 @@ final class HostConfigJson {
     }
   }
 
-  /** The container port in the engine's notation, such as {@code 80/tcp}. */
+  /** Returns the container port in the engine's notation, such as {@code 80/tcp}. */
   static String target(PortConfig port) {
     return port.targetPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
   }
@@ -134,10 +129,7 @@ final class HostConfigJson {
     }
   }
 
-  /**
-   * Converts a line in the format of hosts(5), address first, to one {@code name:address} for each
-   * name.
-   */
+  /** Adds one {@code name:address} entry for each name in a hosts(5) line. */
   private static void addHost(String[] words, ArrayNode extra) {
     Arrays.stream(words).skip(1).forEach(name -> extra.add(name + ":" + words[0]));
   }

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the engine what its host has.
+ * Finds out which of the volumes, paths, containers, ports and networks in a query exist on this
+ * node. A manager requests this inventory when it plans a deployment.
  *
  * @param local whether the engine runs on the daemon's host
  */
@@ -68,7 +69,7 @@ record InventoryReader(EngineApi api, boolean local) {
         new OwnFilesReader(api).read(replaced));
   }
 
-  /** The networks that were made for the swarm give way by themselves. */
+  /** Whether a user's network overlaps the subnet. The swarm's own are removed when in the way. */
   private boolean isInUse(String subnet) {
     return api.get("/networks", QueryString.NONE)
         .valueStream()
@@ -78,7 +79,7 @@ record InventoryReader(EngineApi api, boolean local) {
   }
 
   private Optional<Inventory.Volume> volume(String name) {
-    // Only other drivers allow other names.
+    // Only volume plugins allow names with other characters.
     return !name.matches("\\w[\\w.-]*")
         ? Optional.of(new Inventory.Volume(name, true, ""))
         : api.find("/volumes/" + name)
@@ -94,8 +95,9 @@ record InventoryReader(EngineApi api, boolean local) {
   }
 
   /**
-   * The daemon's unit or container hides much of the host's files, so the engine must look. It
-   * checks a new container's bind mounts before its image, and so creates nothing here.
+   * Whether a path exists on the host. The daemon's systemd unit or container hides many host
+   * files, so this asks the engine to create a container with a bind mount and a nonexistent image.
+   * The engine checks the mount first, and creates nothing.
    */
   private boolean exists(String path) {
     ObjectNode body = EngineApi.JSON.createObjectNode().put("Image", NO_IMAGE);
@@ -115,11 +117,11 @@ record InventoryReader(EngineApi api, boolean local) {
     }
   }
 
-  /** Only an inspection has the restart policy, and the image's name after its tag has moved. */
+  /** Also takes the inspection, as a list has no restart policy and may show the image by ID. */
   private static FoundContainer container(JsonNode listed, JsonNode inspected) {
     JsonNode labels = listed.path("Labels");
     String name = ContainerReader.named(listed).name();
-    // An image that Compose has built passes its project's labels on to every container.
+    // Check "oneoff", as an image built by Compose passes the project labels to any container.
     boolean isOfProject =
         labels.path(COMPOSE + "oneoff").asText().equals("False")
             && !name.equals(ContainerReader.labels(listed).get(TaskLabels.TASK_NAME));

@@ -13,14 +13,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the containers that depend on networks of the engine, or on other containers.
+ * Finds the containers that depend on given local networks, or share a namespace with given
+ * containers. Each such dependency is a {@link Link}; Docker's {@code --link} is unrelated.
  *
- * @param containers the engine's list of all containers
+ * @param containers the response of {@code /containers/json?all=1}
  */
 record LinkReader(EngineApi api, List<JsonNode> containers) {
   private static final String CONTAINER = "container:";
 
-  /** Returns the links to these networks, to these containers, and to their networks. */
+  /** Returns the dependencies on the given networks, on the owners, and on the owners' networks. */
   List<Link> read(List<String> asked, List<FoundContainer> owners) {
     Set<String> networks = new HashSet<>(asked);
     containers.stream()
@@ -46,7 +47,7 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
     return links.stream().limit(Inventory.MOST_CONTAINERS).toList();
   }
 
-  /** Returns the networks that users have created on the engine, and not in the swarm. */
+  /** Returns the names of the networks that users have created directly on the engine. */
   private List<String> ownNetworks() {
     return new EngineNetworks(api)
         .all().stream()
@@ -60,7 +61,7 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
     return listed.at("/NetworkSettings/Networks").propertyStream().map(Map.Entry::getKey);
   }
 
-  /** A stopped container is in no namespace. Only an inspection has all three modes. */
+  /** Returns the owners whose network, PID or IPC namespace a running container shares. */
   private Stream<FoundContainer> ownersOf(JsonNode listed, List<FoundContainer> owners) {
     if (owners.isEmpty() || !ContainerReader.named(listed).running()) {
       return Stream.empty();

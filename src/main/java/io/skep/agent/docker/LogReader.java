@@ -31,7 +31,7 @@ final class LogReader {
   private final LogSink sink;
   private Instant last = Instant.EPOCH;
 
-  /** The last time that was parsed, up to the point before its nanoseconds. */
+  /** The last parsed timestamp, up to and including the decimal point. */
   private String second = "";
 
   LogReader(LogSink sink) {
@@ -96,7 +96,7 @@ final class LogReader {
         Arrays.copyOfRange(stamped, Math.min(space + 1, stamped.length), stamped.length));
   }
 
-  /** Parsing is most of the work for a line, so it is done once for each second. */
+  /** Parses a timestamp. Full parsing dominates the cost of a line, so it is done once a second. */
   private Optional<Instant> next(String text) {
     int point = text.length() - NANOS - 1;
     boolean isUsual = point == SHORTEST_TIME && text.charAt(point - 1) == '.' && text.endsWith("Z");
@@ -120,7 +120,7 @@ final class LogReader {
     return true;
   }
 
-  /** A container chooses how the later parts of a line begin, so this may be any text. */
+  /** Parses a timestamp; empty if invalid, as later parts of a split line start with any text. */
   private static Optional<Instant> time(String text) {
     if (text.length() < SHORTEST_TIME) {
       return Optional.empty();

@@ -24,14 +24,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Networks that this node has created on its engine for networks of the swarm. They are marked with
- * a label, and have the name of the swarm's network. If that is taken, an overlay's id is appended
- * to it. All other methods must be called within {@link #alone}.
+ * Creates and removes the engine networks that implement the swarm's networks on this node. Each
+ * has a label with its ID in the swarm, and the name of the swarm's network. If that name is taken,
+ * an overlay's ID is appended. All other methods must be called within {@link #alone}.
  */
 final class MadeNetworks {
   private static final Duration RESERVATION = Duration.ofSeconds(30);
 
-  /** When networks were reserved, in nanoseconds, by their ids in the swarm. */
+  /** The {@code System.nanoTime()} at which each network was reserved, by its ID in the swarm. */
   private final Map<String, Long> reserved = new HashMap<>();
 
   private final EngineNetworks networks;
@@ -45,7 +45,7 @@ final class MadeNetworks {
     this.gateway = new GatewayNetwork(networks, subnets);
   }
 
-  /** Runs work that creates, uses or removes such networks, under a lock. */
+  /** Runs work that creates, uses or removes these networks, under a lock. */
   <T> T alone(Supplier<T> work) {
     try {
       lock.lockInterruptibly();
@@ -66,8 +66,8 @@ final class MadeNetworks {
   }
 
   /**
-   * Creates the node's part of an overlay network if it does not exist. One with the old layout is
-   * made anew as soon as no container needs it.
+   * Creates this node's bridge for an overlay network if it does not exist. A bridge from Skep
+   * 0.2.0, which has its gateway address on the host, is recreated once no container needs it.
    */
   EngineOverlay ensure(OverlayNetwork wanted) {
     Optional<JsonNode> found = find(wanted.id());
@@ -98,8 +98,8 @@ final class MadeNetworks {
   }
 
   /**
-   * Removes the networks with an overlay's subnets or bridge; returns whether there were any.
-   * Throws (refused) if one of them has to stay.
+   * Removes the networks that use an overlay's subnets or bridge name; returns whether there were
+   * any. Throws {@link EngineException} if a network with an overlapping subnet cannot be removed.
    */
   private boolean madeRoom(OverlayNetwork wanted) {
     boolean any = false;
@@ -117,9 +117,9 @@ final class MadeNetworks {
   }
 
   /**
-   * Removes a network that is in an overlay's way, if this node has made it and can do without it.
-   * Another overlay is in the way only after the swarm has removed it, so its stopped containers
-   * lose it: their addresses would belong to others in the new one.
+   * Removes a network that conflicts with an overlay, if this node created it and does not need it;
+   * returns whether it is gone. Another overlay can conflict only after the swarm has removed it,
+   * so its stopped containers are disconnected: their addresses would clash in the new overlay.
    */
   private boolean givesWay(JsonNode other) {
     if (OverlayJson.isOverlay(other) && !networks.isActive(other)) {
@@ -131,17 +131,17 @@ final class MadeNetworks {
         && networks.removeUnused(other);
   }
 
-  /** Keeps a network for a plain container that is about to be created in it, or connected. */
+  /** Protects a network from removal while a standalone container is about to join it. */
   void reserve(String id) {
     reserved.put(id, System.nanoTime());
   }
 
-  /** A container has joined a network, and keeps it from now on. */
+  /** Ends a reservation, because the container that has joined the network now keeps it in use. */
   void joined(String id) {
     reserved.remove(id);
   }
 
-  /** Removes all networks, as far as no container needs them; returns whether they are gone. */
+  /** Removes all networks that no container needs; returns whether all are gone. */
   boolean removeAll() {
     reserved.clear();
     boolean all = true;
@@ -168,12 +168,10 @@ final class MadeNetworks {
                 .collect(Collectors.toSet()));
   }
 
-  /** Creates the bridge for the routing mesh if it does not exist. */
   void ensureMesh() {
     subnets.note(find(NetworkEngine.MESH).orElseGet(() -> create(OverlayJson.mesh())));
   }
 
-  /** Creates or adopts the gateway network. */
   void ensureGateway() {
     gateway.ensure();
   }
@@ -194,10 +192,7 @@ final class MadeNetworks {
     return body;
   }
 
-  /**
-   * Removes a leftover network with this name that was created for an earlier network of the swarm;
-   * returns whether it is gone.
-   */
+  /** Removes a same-named leftover of an earlier swarm network; returns whether it is gone. */
   private boolean cleared(String name) {
     return networks.labelled(TaskLabels.NETWORK_ID).stream()
         .filter(each -> EngineNetworks.name(each).equals(name))
@@ -206,7 +201,7 @@ final class MadeNetworks {
         .orElse(false);
   }
 
-  /** Removes the networks that are not wanted and do not stay; returns whether they are gone. */
+  /** Removes all networks but the given and the permanent ones; returns whether they are gone. */
   boolean keep(Set<String> wanted) {
     reserved.values().removeIf(since -> System.nanoTime() - since > RESERVATION.toNanos());
     boolean all = true;
@@ -222,8 +217,9 @@ final class MadeNetworks {
   }
 
   /**
-   * The bridges to the outside stay until the node leaves, since firewalls name their subnets. That
-   * of the mesh goes if an earlier release gave it IPv6, for which the engine turns on forwarding.
+   * Whether a network stays until the node leaves. The gateway and mesh bridges do, because
+   * firewall rules name their subnets. The exception is a mesh bridge with IPv6 from an earlier
+   * release, because it makes the engine turn on forwarding.
    */
   private static boolean stays(JsonNode network) {
     String id = EngineNetworks.swarmId(network);

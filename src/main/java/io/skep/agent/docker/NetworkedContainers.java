@@ -25,7 +25,7 @@ final class NetworkedContainers {
   private final EngineApi api;
   private final EngineNetworks networks;
 
-  /** Those of containers in the swarm's networks, until an event of the container. */
+  /** Inspection results by container ID, cached until the container's next event. */
   private final Map<String, Details> details = new ConcurrentHashMap<>();
 
   NetworkedContainers(EngineApi api, EngineNetworks networks) {
@@ -33,7 +33,7 @@ final class NetworkedContainers {
     this.networks = networks;
   }
 
-  /** See {@link NetworkEngine#networked}. */
+  /** Lists the running containers that use the swarm's networks or this node's DNS server. */
   List<NetworkedContainer> running() {
     List<JsonNode> all = networks.all();
     NetworkedReader reader = new NetworkedReader(all, OverlayNames.hasIpv6());
@@ -50,19 +50,19 @@ final class NetworkedContainers {
     return found;
   }
 
-  /** See {@link NetworkEngine#containers}. */
+  /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
   Map<String, NetworkEngine.Listed> all() {
     Map<String, NetworkEngine.Listed> found = new HashMap<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
       NetworkEngine.Listed container = ContainerReader.named(each);
       found.put(container.id(), container);
-      // An image that was committed from a container passes its label on; the oldest comes last.
+      // A committed image passes the label on. The oldest container is listed last and wins.
       found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
     }
     return found;
   }
 
-  /** Its first process is 0 if it does not run any more. */
+  /** Returns a container's details; the PID is 0 if it is no longer running. */
   private Details details(String container) {
     Details known = details.getOrDefault(container, Details.GONE);
     if (known.pid() == 0) {
@@ -75,7 +75,7 @@ final class NetworkedContainers {
     return known;
   }
 
-  /** See {@link NetworkEngine#watchNetworks}. */
+  /** Runs the callback whenever a container starts, ends, or changes its name or networks. */
   void watch(Runnable changed) {
     try (Response response =
         api.stream(Method.GET, "/events", QueryString.of("filters", EVENTS), Map.of())) {
@@ -85,7 +85,7 @@ final class NetworkedContainers {
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
         details.remove(event.at("/Actor/ID").asText());
-        details.remove(event.at("/Actor/Attributes/container").asText()); // of a network's event
+        details.remove(event.at("/Actor/Attributes/container").asText()); // set in network events
         changed.run();
       }
     } catch (IOException e) {

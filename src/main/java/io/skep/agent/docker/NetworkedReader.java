@@ -19,26 +19,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Parses the engine's descriptions of containers as members of the swarm's networks. */
+/** Parses a container's addresses in the swarm's networks, and its DNS settings, from JSON. */
 final class NetworkedReader {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
-  /** The ids of networks in the swarm, by their names on the engine. */
+  /** Maps a network's name on the engine to its ID in the swarm. */
   private final Map<String, String> ids = new HashMap<>();
 
-  /** The names of the engine's own internal networks. */
   private final Set<String> closed = new HashSet<>();
 
   private final Set<String> overlays = new HashSet<>();
+
+  /** Gateway addresses at which containers in overlays from Skep 0.2.0 reach this node's DNS. */
   private final Set<String> gateways = new HashSet<>();
+
   private final boolean ipv6;
 
-  /**
-   * Creates a reader.
-   *
-   * @param networks all of the engine
-   * @param ipv6 whether the host has IPv6
-   */
   NetworkedReader(List<JsonNode> networks, boolean ipv6) {
     this.ipv6 = ipv6;
     for (JsonNode network : networks) {
@@ -56,10 +52,10 @@ final class NetworkedReader {
   }
 
   /**
-   * What the list of containers does not tell about one; see {@link NetworkedContainer}.
+   * The facts about a container that only an inspection shows; see {@link NetworkedContainer}.
    *
-   * @param dns the name servers that the engine has for it
-   * @param gateway the network that this node has connected it to as its way out; empty for none
+   * @param dns the container's name servers
+   * @param gateway the network that this node has connected for its default route; empty for none
    */
   record Details(
       long pid, Map<String, String> links, List<String> dns, String hostname, String gateway) {
@@ -73,7 +69,7 @@ final class NetworkedReader {
     for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
       if (GatewayEndpoints.isOne(network.getValue())) {
         gateway = network.getKey();
-        continue; // Its links are masks.
+        continue; // These links are the dummies of GatewayMasks.
       }
       for (JsonNode link : network.getValue().path("Links")) {
         // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
@@ -93,7 +89,7 @@ final class NetworkedReader {
         gateway);
   }
 
-  /** Whether an element of {@code /containers/json} is worth reading with its details. */
+  /** Whether an element of {@code /containers/json} may concern the swarm, and needs inspecting. */
   boolean mayBeOurs(JsonNode json) {
     return isMember(json)
         || json.path("Labels").has(TaskLabels.CONTAINER)
@@ -105,13 +101,13 @@ final class NetworkedReader {
   }
 
   /**
-   * Parses one element of {@code /containers/json}. Empty if the container has ended, or neither is
-   * in a network of the swarm nor asks this node for names.
+   * Parses one element of {@code /containers/json}. Returns empty if the container has ended, or
+   * neither is in a network of the swarm nor uses this node's DNS server.
    */
   Optional<NetworkedContainer> read(JsonNode json, Details details) {
     JsonNode labels = json.path("Labels");
     String resolver = NodeResolver.of(labels, details.dns(), gateways);
-    // The details may be those of its next run already, while it is listed without addresses.
+    // A restarting container is listed without addresses, but may already have a new PID.
     boolean restarting = json.path("State").asText().equals("restarting");
     if (details.pid() == 0 || restarting || (resolver.isEmpty() && !isMember(json))) {
       return Optional.empty();

@@ -23,7 +23,7 @@ final class NodeReader {
   private static final Comparator<PluginDescription> BY_TYPE_AND_NAME =
       Comparator.comparing((PluginDescription plugin) -> plugin.type() + "\0" + plugin.name());
 
-  /** What a plugin offers, as in {@code docker.volumedriver/1.0}. */
+  /** Matches a plugin's interface type, such as {@code docker.volumedriver/1.0}. */
   private static final Pattern INTERFACE = Pattern.compile("docker\\.([^./]+)/.*");
 
   private static final Map<String, String> TYPES =
@@ -31,11 +31,7 @@ final class NodeReader {
 
   private NodeReader() {}
 
-  /**
-   * Describes a node.
-   *
-   * @param installed the engine's {@code /plugins}; its {@code /info} leaves most of them out
-   */
+  /** Describes a node. Also takes {@code /plugins}, because {@code /info} omits most plugins. */
   static NodeDescription read(JsonNode info, JsonNode installed, List<GenericResource> declared) {
     return new NodeDescription(
         info.path("Name").asText(),
@@ -51,7 +47,7 @@ final class NodeReader {
         null);
   }
 
-  /** Those that the daemon's options declare replace those of the engine's settings. */
+  /** Returns the generic resources. Those declared to the daemon replace the engine's own. */
   private static @Nullable List<GenericResource> generic(
       JsonNode info, List<GenericResource> declared) {
     List<GenericResource> resources =

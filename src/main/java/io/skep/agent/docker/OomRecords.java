@@ -10,20 +10,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds OOM kills in the journal of systemd. With cgroup v2, systemd removes the control group of a
- * container as soon as it is empty, often before the engine has read the kill from it. The engine
- * then has neither a flag nor an event, but systemd has looked first, and has logged it.
+ * Finds OOM kills in the systemd journal. With cgroup v2, systemd removes a container's cgroup as
+ * soon as it is empty, often before the engine has read the OOM kill from it. The engine then sets
+ * no flag and sends no event, but systemd has logged the kill.
  */
 final class OomRecords {
   private static final Logger LOG = LoggerFactory.getLogger(OomRecords.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The id of "A process of this unit has been killed by the OOM killer". */
+  /** Matches the message "A process of this unit has been killed by the OOM killer". */
   private static final String KILLED = "MESSAGE_ID=fe6faa94e7774663a0da52717891d8ef";
 
   private OomRecords() {}
 
-  /** Whether a kill in this container is on record; false on a host without systemd. */
+  /** Whether the journal has an OOM kill for the container; false on a host without systemd. */
   static boolean has(String container) {
     if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
       return false;

@@ -10,7 +10,10 @@ import io.skep.model.spec.ContainerOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Adds what only labels can ask for to the body of {@code POST /containers/create}. */
+/**
+ * Adds the container options that a service spec has no fields for, and that users set through
+ * labels, to the body of {@code POST /containers/create}.
+ */
 final class OptionsJson {
   private static final String CONTAINER = "container:";
 
@@ -65,14 +68,15 @@ final class OptionsJson {
         }
       }
       case NETWORK, LOCAL_NETWORKS, IP, PULL -> {
-        // ContainerNetworking joins the networks, and the addresses and the image are chosen.
+        // Handled elsewhere: by ContainerNetworking, address allocation and the image pull.
       }
     }
   }
 
   /**
-   * Programs bind to their service's name, which they cannot do with a virtual IP. A task of {@code
-   * skep run} means the service by that name.
+   * Maps a Compose service's name to the container's own address in {@code /etc/hosts}, because
+   * programs bind to that name and cannot bind to a virtual IP. Skipped for {@code skep run} tasks,
+   * which use the name to reach the service.
    */
   private static void ownName(ObjectNode body, ContainerRequest request) {
     String name = ComposeService.name(request.spec().labels());

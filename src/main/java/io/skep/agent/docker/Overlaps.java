@@ -6,7 +6,7 @@ import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayNetwork;
 import java.util.Optional;
 
-/** Finds subnets that keep an engine from creating an overlay. Its own error names none. */
+/** Finds the subnet that keeps the engine from creating an overlay; its own error names none. */
 final class Overlaps {
   private Overlaps() {}
 

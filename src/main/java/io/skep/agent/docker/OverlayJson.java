@@ -14,23 +14,23 @@ import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 
 /**
- * Builds requests that make the engine's part of an overlay network: an ordinary bridge, to which
- * the node adds a VXLAN device.
+ * Builds the requests that create the engine's networks for the swarm: the routing mesh and gateway
+ * bridges, and for each overlay a bridge to which the node later adds a VXLAN device.
  */
 final class OverlayJson {
   /**
-   * The network of the routing mesh. Engines before API 1.48 give a container the default route of
-   * the network whose name sorts first, and that must be this one.
+   * The name of the routing mesh's network. It must sort first, because engines before API 1.48
+   * take a container's default route from the network whose name sorts first.
    */
   static final String MESH_NAME = "0-skep-mesh";
 
   private OverlayJson() {}
 
   /**
-   * A bridge without an address on the host, and without a way out.
+   * Builds an overlay's bridge, which has no address on the host and no route to the outside.
    *
-   * @param name its name on the engine
-   * @param recent whether the engine can keep IPv6 addresses off the host too
+   * @param name the network's name on the engine
+   * @param recent whether the engine can also keep IPv6 addresses off the host
    */
   static ObjectNode of(OverlayNetwork network, String name, boolean recent) {
     ObjectNode body = bridge(name, OverlayNames.bridge(network.vxlan()), network.id());
@@ -42,7 +42,7 @@ final class OverlayJson {
     }
     boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.ofIpv4());
     ObjectNode options = body.withObject("/Options");
-    // The node corrects it in each container if the hosts have changed since.
+    // If the hosts' MTU changes later, the node corrects the MTU in each container.
     options.put(NetworkMtu.OPTION, "" + new PacketSizes(network.hostMtu(), false).inside(network));
     options.put("com.docker.network.bridge.inhibit_ipv4", "true");
     if (ipv6 && recent) {
@@ -51,8 +51,8 @@ final class OverlayJson {
     ArrayNode config = body.withObject("/IPAM").put("Driver", "default").putArray("Config");
     for (IpamPool pool : network.pools()) {
       String gateway = String.valueOf(pool.gateway());
-      // The range holds nothing but the gateway, so that the engine gives no address by itself:
-      // it does not know which ones other nodes use.
+      // The range contains only the gateway, so that the engine never assigns an address itself: it
+      // does not know which addresses other nodes use.
       config
           .addObject()
           .put("Subnet", pool.subnet())
@@ -62,18 +62,18 @@ final class OverlayJson {
     return body.put("EnableIPv6", ipv6);
   }
 
-  /** Whether a network that the engine describes stands for an overlay. */
+  /** Whether an engine network implements an overlay of the swarm. */
   static boolean isOverlay(JsonNode network) {
     return !EngineNetworks.swarmId(network).isEmpty()
         && OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText());
   }
 
-  /** Whether an overlay, as the engine describes it, has the old layout. */
+  /** Whether an overlay has its gateway address on the host, as Skep 0.2.0 created it. */
   static boolean isOnHost(JsonNode overlay) {
     return !overlay.path("Labels").has(TaskLabels.NETWORK_INTERNAL);
   }
 
-  /** How containers leave any network that the engine describes. */
+  /** Returns the kind of default route that an engine network gives its containers. */
   static WayOut.Kind wayOut(JsonNode network) {
     if (network.path("Labels").path(TaskLabels.NETWORK_INTERNAL).asText().equals("false")) {
       return WayOut.Kind.GATEWAY;
@@ -81,18 +81,20 @@ final class OverlayJson {
     return network.path("Internal").asBoolean() ? WayOut.Kind.CLOSED : WayOut.Kind.OWN;
   }
 
-  /** The network of the routing mesh on this node. */
   static ObjectNode mesh() {
     return toOutside(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
   }
 
-  /** The network through which containers of overlays reach the outside. */
+  /** Builds the network through which containers of overlays reach the outside. */
   static ObjectNode gateway() {
     return toOutside(
         OverlayNames.GATEWAY_BRIDGE, OverlayNames.GATEWAY_BRIDGE, NetworkEngine.GATEWAY);
   }
 
-  /** With IPv6, the engine would turn on forwarding, which costs a host its advertised routes. */
+  /**
+   * Builds a bridge with NAT. IPv6 is off, because the engine would turn on forwarding, which makes
+   * the host drop the routes it learned from router advertisements.
+   */
   private static ObjectNode toOutside(String name, String device, String id) {
     ObjectNode body = bridge(name, device, id).put("EnableIPv6", false);
     body.withObject("/Options")
@@ -109,7 +111,7 @@ final class OverlayJson {
     return body;
   }
 
-  /** The settings of a container's endpoint, with the addresses that the swarm gave it. */
+  /** Builds a container's endpoint settings, with the addresses that the swarm assigned. */
   static ObjectNode endpoint(OverlayAttachment attachment) {
     String address = OverlayNames.ip(attachment);
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();

@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks the engine for the files that containers have outside of their mounts. */
+/** Lists the files that containers have written outside their mounts ({@code docker diff}). */
 record OwnFilesReader(EngineApi api) {
-  /** The engine may compare a whole image, and the manager waits 15 seconds for an inventory. */
+  /** A diff may scan a whole image, and the manager waits only 15 seconds for an inventory. */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private static final int MAX_CONCURRENT = 4;
 
-  /** Returns an entry for each container that has such files, or for which that is not known. */
+  /** Returns an entry for each container that has such files; the count is -1 if unknown. */
   List<OwnFiles> read(List<FoundContainer> containers) {
     ExecutorService threads =
         Executors.newFixedThreadPool(

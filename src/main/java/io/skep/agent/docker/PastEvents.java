@@ -17,18 +17,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the events that the engine still has of its present run, the oldest first.
+ * Reads the events that the engine has buffered since it started, oldest first.
  *
- * <p>The engine sends them at once, but ends its answer only when its own clock has passed the
- * {@code until} of the request. So an answer also counts as complete after a while.
+ * <p>The engine sends them immediately, but ends the response only when its own clock has passed
+ * the request's {@code until}. So a response also counts as complete after a timeout.
  */
 final class PastEvents {
-  /** How many events the engine keeps. */
+  /** The size of the engine's event buffer. */
   static final int KEPT = 256;
 
   private static final Duration COMPLETE_AFTER = Duration.ofSeconds(2);
 
-  /** The engine takes 0 to mean that no past events are wanted. */
+  /** Asks for all past events; to the engine, {@code since=0} means none. */
   private static final QueryString FROM_THE_FIRST = QueryString.of("since", 1);
 
   private final EngineApi api;
@@ -45,7 +45,7 @@ final class PastEvents {
     this.api = api;
   }
 
-  /** Returns those about the start and end of a container, up to a time. */
+  /** Returns the events about a container's start and end, up to the given time. */
   List<JsonNode> of(String container, Instant until) {
     String filters =
         "{\"container\":[\"%s\"],\"event\":[\"start\",\"kill\",\"die\",\"stop\",\"oom\"]}"
@@ -53,7 +53,7 @@ final class PastEvents {
     return read(FROM_THE_FIRST.and("until", until).and("filters", filters));
   }
 
-  /** Returns all, whatever their times. Waits for a while unless there are {@link #KEPT}. */
+  /** Returns all events, even future-dated ones. Ends early only if the buffer is full. */
   List<JsonNode> all() {
     return read(FROM_THE_FIRST);
   }

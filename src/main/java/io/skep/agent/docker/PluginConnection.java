@@ -9,9 +9,9 @@ import java.net.SocketException;
 import java.net.URI;
 import java.util.Map;
 
-/** Calls of a plugin's methods. They block, and may be interrupted. */
+/** An HTTP client for the methods of a Docker plugin. Calls block, and may be interrupted. */
 final class PluginConnection implements AutoCloseable {
-  /** The largest secret fits in base64. */
+  /** Large enough for the largest secret in base64. */
   static final int LARGEST = 1 << 20;
 
   private static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
@@ -19,7 +19,6 @@ final class PluginConnection implements AutoCloseable {
   private final URI address;
   private final DockerHttpClient http;
 
-  /** A plugin's response. */
   static final class Reply {
     final int status;
     final byte[] body;
@@ -55,7 +54,7 @@ final class PluginConnection implements AutoCloseable {
     }
   }
 
-  /** Only the system's messages are passed on. Those of the HTTP parser quote what it has read. */
+  /** Passes on only socket error messages, because the HTTP parser's might quote a secret. */
   private PluginException failure(Exception thrown) {
     for (Throwable why = thrown; why != null; why = why.getCause()) {
       if (why instanceof SocketException) {
@@ -70,7 +69,7 @@ final class PluginConnection implements AutoCloseable {
     try {
       http.close();
     } catch (IOException e) {
-      // The answer is known already, and the connection is not used again.
+      // Ignored: the response has been read, and the connection is not reused.
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.skep.agent.docker;
 
-/** A plugin gave no usable answer. It has no cause, whose message might quote a secret. */
+/** A plugin gave no usable response. Has no cause, because its message might quote a secret. */
 final class PluginException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The words continue a sentence about the plugin, as in {@code is disabled}. */
+  /** The message continues a sentence about the plugin, as in {@code is disabled}. */
   PluginException(String words) {
     super(words);
   }

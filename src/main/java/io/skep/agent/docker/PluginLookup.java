@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds a secret provider where the engine would: among its managed plugins, and then by a socket
- * or a file with an address.
+ * Finds a secret provider plugin the way the engine would: first among the managed plugins, then
+ * among legacy plugins, by their socket or their spec file.
  *
  * @param root the root of the host's file system
  */
@@ -25,14 +25,10 @@ record PluginLookup(Supplier<List<EnginePlugin>> installed, Path root) {
   private static final String SOCKETS = "run/docker/plugins";
   private static final List<String> SPECS = List.of("etc/docker/plugins", "usr/lib/docker/plugins");
 
-  /** A name that cannot lead out of these folders. */
+  /** Matches names that cannot escape the plugin directories. */
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]{0,200}");
 
-  /**
-   * Where a plugin listens.
-   *
-   * @param legacy whether the engine does not manage it, so that only it can tell what it offers
-   */
+  /** A plugin's address. A legacy plugin is unmanaged, so it must be asked what it implements. */
   record Found(URI address, boolean legacy) {}
 
   Found secretProvider(String name) throws PluginException {
@@ -99,7 +95,7 @@ record PluginLookup(Supplier<List<EnginePlugin>> installed, Path root) {
         return address;
       }
     } catch (IOException | URISyntaxException e) {
-      // As below.
+      // Falls through to the error below.
     }
     throw new PluginException(
         "has no usable address in %s (expected: unix://PATH, or tcp://HOST:PORT without TLS)"

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.EnginePlugin;
 import java.util.List;
 
-/** Reads the engine's {@code /plugins}. */
+/** Parses the response of the engine's {@code /plugins}. */
 final class PluginReader {
   private PluginReader() {}
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of {@link DockerEngine} for images that come from registries. */
+/** Pulls images through a Docker Engine, and checks whether they are present or can be pulled. */
 record RegistryImages(EngineApi api) {
   void pull(String image, @Nullable String registryAuth, Runnable answered) {
     QueryString queryString = QueryString.of("fromImage", image);
@@ -24,7 +24,7 @@ record RegistryImages(EngineApi api) {
         MappingIterator<JsonNode> progress = EngineApi.values(response)) {
       while (progress.hasNextValue()) {
         JsonNode step = progress.nextValue();
-        answered.run(); // the engine's first output comes after the image's manifest
+        answered.run(); // the first output means that the registry has sent the manifest
         if (step.hasNonNull("errorDetail") || step.hasNonNull("error")) {
           String words =
               step.at("/errorDetail/message")
@@ -37,6 +37,7 @@ record RegistryImages(EngineApi api) {
     }
   }
 
+  /** Returns why the image cannot be pulled, without pulling it; empty if it can. */
   Optional<String> ask(String image, @Nullable String registryAuth) {
     Map<String, String> headers =
         registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The JSON of secret providers. Of an answer, only the field {@code Err} is ever quoted: anything
- * else might be the value.
+ * Encodes requests to secret provider plugins and parses their responses. Error messages quote only
+ * the field {@code Err}, because any other part of a response might be the secret.
  */
 final class SecretAnswers {
   private static final int LONGEST_WORDS = 500;
@@ -27,7 +27,7 @@ final class SecretAnswers {
     return EngineApi.JSON.valueToTree(request).toString().getBytes(UTF_8);
   }
 
-  /** Checks the answer to {@code /Plugin.Activate}. */
+  /** Checks the response to {@code /Plugin.Activate}. */
   static void requireProvider(Reply reply) throws PluginException {
     if (field(successful(reply), "Implements")
         .valueStream()
@@ -36,7 +36,7 @@ final class SecretAnswers {
     }
   }
 
-  /** Reads the answer to {@code /SecretProvider.GetSecret}. No value is reused in any case. */
+  /** Parses a {@code GetSecret} response. Ignores {@code DoNotReuse}, as no value is reused. */
   static SecretAnswer value(Reply reply) throws PluginException {
     JsonNode value = field(successful(reply), "Value");
     byte[] bytes =
@@ -77,7 +77,7 @@ final class SecretAnswers {
     }
   }
 
-  /** Go, in which the protocol is defined, ignores the case of names. */
+  /** Looks up a field ignoring case, as Go, the protocol's language, does. */
   private static JsonNode field(JsonNode object, String name) {
     return object
         .propertyStream()
@@ -102,7 +102,7 @@ final class SecretAnswers {
     }
   }
 
-  /** Returns an error as one short line, without a value that came with it. */
+  /** Returns the error as one short line, with the secret value redacted. */
   private static String words(String error, JsonNode value) {
     String plain = decoded(value).map(bytes -> new String(bytes, UTF_8).strip()).orElse("");
     String words = without(without(error, value.asText("")), plain).strip();

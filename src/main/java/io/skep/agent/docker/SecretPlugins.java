@@ -17,30 +17,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Calls the plugins of this host that provide secrets. Each call has a thread, a connection and a
- * deadline of its own. Thread-safe.
- */
+/** Calls secret provider plugins, each call with its own thread and connection. Thread-safe. */
 public final class SecretPlugins implements SecretDrivers {
-  /** For each secret, so that one for which the driver hangs holds up no other. */
+  /** The limit is per secret, so that a secret on which the plugin hangs blocks no others. */
   static final int CALLS_AT_ONCE = 16;
 
   private final PluginLookup lookup;
   private final Duration timeout;
   private final Map<String, Turns> turns = new HashMap<>();
 
-  /** The calls for one secret; forgotten when there are none. */
+  /** Limits the concurrent calls for one secret; removed when no call holds or awaits a permit. */
   private static final class Turns {
     final Semaphore free = new Semaphore(CALLS_AT_ONCE, true);
     int users;
   }
 
-  /**
-   * Creates it; connects to nothing.
-   *
-   * @param installed lists the engine's managed plugins
-   * @param timeout for a call, and also for the wait for its turn
-   */
+  /** The timeout applies to each call, and separately to its wait for a permit. */
   public SecretPlugins(Supplier<List<EnginePlugin>> installed, Duration timeout) {
     this(new PluginLookup(installed, Path.of("/")), timeout);
   }
@@ -74,14 +66,14 @@ public final class SecretPlugins implements SecretDrivers {
     return onOwnThread(answer -> inTurn(driver, request, answer));
   }
 
-  @SuppressWarnings("Interruption") // closes the connection of a call that is given up
+  @SuppressWarnings("Interruption") // The interrupt closes the connection of an aborted call.
   private static <T> CompletableFuture<T> onOwnThread(Consumer<CompletableFuture<T>> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread = Thread.ofVirtual().name("secret-driver").start(() -> work.accept(result));
     var _ =
         result.whenComplete(
             (_, _) -> {
-              // What depends on the result runs on that thread too, if it has completed it.
+              // Do not interrupt the worker if it completed the result, as it runs the callbacks.
               if (!thread.equals(Thread.currentThread())) {
                 thread.interrupt();
               }
@@ -112,7 +104,8 @@ public final class SecretPlugins implements SecretDrivers {
       Thread.currentThread().interrupt();
     } finally {
       leave(key);
-      answer.complete(new Failure("could not be called")); // if an exception has ended the thread
+      // no effect unless an exception was thrown
+      answer.complete(new Failure("could not be called"));
     }
   }
 

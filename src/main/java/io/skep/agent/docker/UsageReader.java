@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Reads what containers use from the kernel's files, or else from the engine. Thread-safe. */
+/** Reads containers' CPU and memory usage from cgroup files, or else the engine. Thread-safe. */
 final class UsageReader {
-  /** Above this many known containers, those that have gone are looked for. */
+  /** The cache size above which entries of removed containers are evicted. */
   private static final int TIDY_ABOVE = 64;
 
   private final EngineApi api;
@@ -58,7 +58,7 @@ final class UsageReader {
     }
   }
 
-  /** The statistics of a container that has stopped are empty. */
+  /** Parses the engine's stats response; empty for a stopped container, which has no CPU time. */
   static Optional<ContainerUsage> ofEngine(JsonNode stats) {
     long nanos = stats.at("/cpu_stats/cpu_usage/total_usage").asLong();
     JsonNode details = stats.at("/memory_stats/stats");

@@ -9,15 +9,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Reads from the engine's description of a volume where its data are. */
+/** Tells from the engine's description of a volume whether its data is local or remote. */
 final class VolumeReader {
   private VolumeReader() {}
 
-  /**
-   * Whether the volume is not on this node's disk.
-   *
-   * @param mountTable that of the engine's host, for a volume that binds a directory
-   */
+  /** Whether the volume's data is not on this node's disk, as with a bind of an NFS directory. */
   static boolean isRemote(JsonNode volume, Supplier<String> mountTable) {
     Map<String, String> options = Map.of("type", volume.at("/Options/type").asText());
     if (!LocalVolumes.isLocal(volume.path("Driver").asText(), options)) {
@@ -35,12 +31,12 @@ final class VolumeReader {
             .isPresent();
   }
 
-  /** Returns this host's mounts. Asking the directory itself could hang on a dead file server. */
+  /** Returns this host's mount table. Unlike a stat, this cannot hang on a dead file server. */
   static String mountTable() {
     try {
       return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      return ""; // The volume then counts as local, which is the safe side.
+      return ""; // The volume then counts as local, which is the safe default.
     }
   }
 }

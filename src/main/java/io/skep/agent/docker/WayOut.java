@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * What one of a container's networks offers it as a default route.
+ * The default route that one of a container's networks offers. Overlays have none of their own, and
+ * rely on the gateway network ({@code docker_gwbridge}).
  *
  * @param priority the endpoint's {@code GwPriority}
  */
@@ -16,7 +17,7 @@ record WayOut(Kind kind, int priority) {
     CLOSED,
     /** To the network's own gateway. */
     OWN,
-    /** To the gateway network, as this is an overlay without an address on the host. */
+    /** To the gateway network, because this is an overlay without an address on the host. */
     GATEWAY
   }
 
@@ -26,9 +27,9 @@ record WayOut(Kind kind, int priority) {
   }
 
   /**
-   * The priority with which a container in these networks joins the gateway network; empty if it
-   * does not. As in Docker Swarm, a network with a gateway of its own makes that unnecessary,
-   * unless the user prefers an overlay to it.
+   * Returns the priority with which a container with these routes joins the gateway network; empty
+   * if it need not join. As in Docker Swarm, a network with its own gateway makes joining
+   * unnecessary, unless the user has given an overlay a higher priority.
    */
   static OptionalInt gatewayPriority(List<WayOut> ways) {
     OptionalInt overlays = highest(ways, Kind.GATEWAY);
@@ -39,8 +40,8 @@ record WayOut(Kind kind, int priority) {
   }
 
   /**
-   * Lowers a {@link #gatewayPriority} where that changes no route. The engine's resolver tries
-   * networks in the same order, and should try the gateway network last.
+   * Lowers a {@link #gatewayPriority} if that changes no route. The engine's DNS server tries
+   * networks in order of priority, and should try the gateway network last.
    */
   static int behindOverlays(int priority, List<WayOut> ways) {
     return priority == 0 && highest(ways, Kind.OWN).isEmpty() ? -1 : priority;

@@ -1,11 +1,11 @@
 package io.skep.agent.engine;
 
 /**
- * How an engine keeps containers from the files of the host.
+ * How an engine restricts containers' access to host files: by user namespaces and SELinux.
  *
- * @param selinux whether a container can read only files with its own label
+ * @param selinux whether a container can read only files that have its SELinux label
  */
 public record Confinement(IdMap users, IdMap groups, boolean selinux) {
-  /** That of an engine with its default settings. */
+  /** An engine with default settings: no ID remapping and no SELinux. */
   public static final Confinement NONE = new Confinement(IdMap.SAME, IdMap.SAME, false);
 }

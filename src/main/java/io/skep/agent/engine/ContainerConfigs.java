@@ -11,7 +11,7 @@ import java.util.TreeMap;
 public final class ContainerConfigs {
   private ContainerConfigs() {}
 
-  /** Returns the container with this name as a writer of volumes. */
+  /** Returns the container's name, labels and program, for detecting conflicting volume writers. */
   public static VolumeWriter writer(String name, JsonNode config) {
     Map<String, String> labels = new TreeMap<>();
     config
@@ -21,7 +21,7 @@ public final class ContainerConfigs {
     return new VolumeWriter(name, TaskLabels.current(name, labels), program(config, ""));
   }
 
-  /** Returns the program, with the ID of its image if that is known. */
+  /** Returns the image, entrypoint and command. {@code imageId} is empty if unknown. */
   public static Program program(JsonNode config, String imageId) {
     return new Program(
         config.path("Image").asText(),
@@ -30,7 +30,7 @@ public final class ContainerConfigs {
         words(config.path("Cmd")));
   }
 
-  /** The API takes a single string in place of a list. */
+  /** Reads a list of strings, for which the API also accepts a single string. */
   private static List<String> words(JsonNode value) {
     return value.isTextual()
         ? List.of(value.asText())

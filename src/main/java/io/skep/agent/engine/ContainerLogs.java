@@ -20,7 +20,7 @@ public final class ContainerLogs implements TaskLogs {
   private final Engine engine;
   private final EngineCalls calls;
 
-  /** Reads logs from this engine; {@code calls} interrupts the readers when the daemon stops. */
+  /** {@code calls} runs the readers, and interrupts them when the daemon stops. */
   public ContainerLogs(Engine engine, EngineCalls calls) {
     this.engine = engine;
     this.calls = calls;
@@ -40,6 +40,7 @@ public final class ContainerLogs implements TaskLogs {
     return () -> reading.cancel(false);
   }
 
+  /** Copies the log to the sink; returns an error message, or null on success. */
   private @Nullable String tryToRead(TaskId task, LogOptions options, Sink sink) {
     try {
       return read(task, options, sink);

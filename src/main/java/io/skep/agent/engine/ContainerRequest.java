@@ -21,21 +21,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a new container for a task.
+ * The settings of a new container for a task. If all three lists of networks are empty, the
+ * container joins the default bridge.
  *
  * @param name the container's name, unique on its engine
- * @param labels all of the container's labels
  * @param generic generic resources that the scheduler assigned to the task
  * @param logDriver null for the engine's default
  * @param hostPorts ports to publish on the node itself; with 0 the engine chooses the port
- * @param networks networks to join that exist on the engine, such as {@code host}
- * @param made networks to join that are created for the swarm
- * @param overlays overlay networks to join. If all three lists are empty, the container joins the
- *     default bridge
+ * @param networks networks that already exist on the engine, such as {@code host}
+ * @param made node-local networks of the swarm, which are created on demand
  * @param mesh whether the container publishes ports in the routing mesh
- * @param files the mounts of its secrets and configs
- * @param publishing the addresses of the node on which its ports are published
- * @param options with a container in the place of each service that they name
+ * @param files the mounts of the task's secrets and configs
+ * @param publishing the node addresses on which ports are published
+ * @param options options set through labels, with service references resolved to containers
  */
 public record ContainerRequest(
     String name,
@@ -53,7 +51,6 @@ public record ContainerRequest(
     PublishLabels publishing,
     DeviceLabel devices,
     Map<ContainerOption, String> options) {
-  /** Copies the collections. */
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
     generic = List.copyOf(generic);
@@ -65,7 +62,6 @@ public record ContainerRequest(
     options = Map.copyOf(options);
   }
 
-  /** A request without options. */
   public ContainerRequest(
       String name,
       Map<String, String> labels,
@@ -99,9 +95,7 @@ public record ContainerRequest(
         Map.of());
   }
 
-  /**
-   * Creates the request for a task; {@code spec} is the task's spec with its templates expanded.
-   */
+  /** Creates the request for a task; {@code spec} must have its templates expanded. */
   public static ContainerRequest of(AssignedTask task, ContainerSpec spec, List<Mount> files) {
     return new ContainerRequest(
         task.name(),
@@ -120,7 +114,6 @@ public record ContainerRequest(
         task.met().devices() ? DeviceLabel.parse(DeviceLabel.text(task.spec())) : DeviceLabel.NONE);
   }
 
-  /** The same container with other mounts and devices. */
   public ContainerRequest with(ContainerSpec other, DeviceLabel others) {
     return new ContainerRequest(
         name,
@@ -140,7 +133,6 @@ public record ContainerRequest(
         options);
   }
 
-  /** The same container with other options. */
   public ContainerRequest with(Map<ContainerOption, String> others) {
     return new ContainerRequest(
         name,
@@ -160,7 +152,7 @@ public record ContainerRequest(
         others);
   }
 
-  /** The same container outside of networks that span the swarm. */
+  /** Returns a copy without overlay networks and without the routing mesh. */
   public ContainerRequest alone() {
     return new ContainerRequest(
         name,
@@ -180,7 +172,7 @@ public record ContainerRequest(
         options);
   }
 
-  /** The ports to publish through the ingress network on every node. */
+  /** Returns the ports to publish through the ingress network on every node. */
   public static List<PortConfig> ingressPorts(AssignedTask task) {
     return ports(task.endpoint()).stream().filter(ContainerRequest::isIngress).toList();
   }

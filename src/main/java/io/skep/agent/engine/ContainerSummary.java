@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A container as it appears in a list.
+ * A container as it appears in the engine's list.
  *
- * @param image the name of its image, or the id if that name now stands for another
- * @param writableVolumes the names of the volumes that it may write to
+ * @param image the image name, or the image ID if the name has since moved to another image
+ * @param writableVolumes the names of the volumes that the container may write to
  */
 public record ContainerSummary(
     String id,
@@ -17,7 +17,6 @@ public record ContainerSummary(
     Map<String, String> labels,
     boolean running,
     Set<String> writableVolumes) {
-  /** Copies the collections. */
   public ContainerSummary {
     labels = Immutable.sortedOrEmpty(labels);
     writableVolumes = Set.copyOf(writableVolumes);

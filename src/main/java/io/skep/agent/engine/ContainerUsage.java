@@ -1,10 +1,10 @@
 package io.skep.agent.engine;
 
 /**
- * What a container uses, as {@code docker stats} counts it.
+ * A container's CPU and memory usage, as {@code docker stats} counts it.
  *
- * @param cpuNanos the processor time since its start
- * @param memoryBytes without inactive files
- * @param costly whether the engine had to be asked, which should be done less often
+ * @param cpuNanos the CPU time since the container started
+ * @param memoryBytes the memory in use, excluding inactive page cache
+ * @param costly whether the sample came from the engine's API, which should be polled less often
  */
 public record ContainerUsage(long cpuNanos, long memoryBytes, boolean costly) {}

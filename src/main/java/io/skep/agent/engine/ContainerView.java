@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The current state of a container on the engine.
  *
- * @param image the name under which its image was asked for
+ * @param image the image reference that the container was created with
  * @param startedAt when the container was last started; null if never
- * @param pid process id of its first process, 0 if it is not running
+ * @param pid the PID of its first process; 0 if it is not running
  * @param error the engine's message if it could not be started, or empty
  * @param tty whether it has a TTY, so that its output is a single raw stream
  * @param hostPorts published ports, one entry for each address that a port is bound to
- * @param logDriver the name of its log driver; empty if it is not known
- * @param failedCheck what its health check wrote, if that was failing at last; else empty
- * @param hasStartInterval whether the engine knows a start interval for its health check
+ * @param logDriver the name of its log driver; empty if unknown
+ * @param failedCheck the output of its health check if the last check failed; else empty
+ * @param hasStartInterval whether its health check has a start interval on the engine
  */
 public record ContainerView(
     String id,
@@ -37,25 +37,21 @@ public record ContainerView(
     String logDriver,
     String failedCheck,
     boolean hasStartInterval) {
-  /** Copies the collections. */
   public ContainerView {
     labels = Immutable.sortedOrEmpty(labels);
     hostPorts = List.copyOf(hostPorts);
   }
 
-  /** Whether the container runs. */
   public enum Phase {
     /** Created but not running, or its start failed. */
     CREATED,
     /** Running, paused or being restarted. */
     RUNNING,
-    /** Ended. */
     ENDED
   }
 
-  /** What its health check says. */
   public enum Health {
-    /** It has no health check. */
+    /** The container has no health check. */
     NONE,
     /** The health check has no result yet. */
     STARTING,
@@ -64,8 +60,9 @@ public record ContainerView(
   }
 
   /**
-   * Whether it is known to have been started for its present task; if so, it must not be started
-   * again. A reused container that has ended shows only that some task has started it.
+   * Whether the container is known to have been started for its current task, so that it must not
+   * be started again. A container reused from an earlier task counts only while it is running,
+   * because its start time may belong to that task.
    */
   public boolean started() {
     return labels.containsKey(TaskLabels.FIRST_TASK_ID)
@@ -73,7 +70,7 @@ public record ContainerView(
         : startedAt != null;
   }
 
-  /** The container's part of the task status. */
+  /** Returns the container's part of the task status. */
   public ContainerStatus status() {
     return new ContainerStatus(id, pid, exitCode);
   }

@@ -20,31 +20,28 @@ import org.jspecify.annotations.Nullable;
  * succeeds if its work is done already.
  */
 public interface Engine {
-  /** The node's description, without its TLS information, which the caller adds. */
+  /** Returns the node's description, without its TLS information, which the caller adds. */
   NodeDescription describe();
 
-  /** The managed plugins that are installed, enabled or not. */
+  /** Lists the installed managed plugins, enabled or not. */
   List<EnginePlugin> plugins();
 
-  /** Returns the folder in which the engine keeps its data. */
   default String dataRoot() {
     return "/var/lib/docker";
   }
 
-  /** What files need so that containers can read them. */
+  /** Returns the user namespace and SELinux settings, which files for containers must match. */
   Confinement confinement();
 
   /**
    * Pulls an image; returns when the pull is complete.
    *
    * @param registryAuth the value of an {@code X-Registry-Auth} header, a secret
-   * @param answered run when the registry has answered; may run more than once
+   * @param answered runs when the registry has responded; may run more than once
    */
   void pull(String image, @Nullable String registryAuth, Runnable answered);
 
-  /**
-   * Whether the image is on this node. A name with a digest matches only an image with that digest.
-   */
+  /** Whether the image is on this node. A name with a digest matches only that digest. */
   boolean hasImage(String image);
 
   /**
@@ -56,12 +53,11 @@ public interface Engine {
   String create(ContainerRequest request);
 
   /**
-   * Puts the stopped container of an earlier task in the place of a task's new one: it gets the
-   * name and the networks of the new one, which is removed. Changes nothing if the earlier one
-   * cannot work with a setting that it has, as no engine can change that.
+   * Replaces a task's new container with the stopped container of a previous task, which gets the
+   * new one's name and networks. The new container is removed. Changes nothing if the previous
+   * container has an outdated setting, because engines cannot update those.
    *
-   * @return that setting in words, such as "name servers"; empty if the earlier one has the name
-   *     now
+   * @return the name of that setting, such as "name servers"; empty on success
    */
   Optional<String> reuse(String earlier, String name);
 
@@ -72,8 +68,8 @@ public interface Engine {
   Optional<ContainerView> inspect(String container);
 
   /**
-   * What has ended a container, such as a user, the kernel or the end of its engine; empty if its
-   * program ended by itself. The exit code does not show this.
+   * Returns why a container ended, such as a user's stop, an OOM kill or an engine shutdown; empty
+   * if its program exited on its own. The exit code does not show this.
    */
   Optional<Ending> ending(String container);
 
@@ -86,56 +82,46 @@ public interface Engine {
   /** Kills a container; does nothing if it has ended or does not exist. */
   void kill(String container);
 
-  /**
-   * Removes a container and its anonymous volumes, killing it if it runs; does nothing if it does
-   * not exist.
-   */
+  /** Force-removes a container and its anonymous volumes; does nothing if it does not exist. */
   void remove(String container);
 
   /**
    * Lists all containers, running or not, that have all of these labels; null matches any value.
-   * Labels are the {@linkplain TaskLabels#current current} ones, here and in {@link #inspect}.
+   * Here and in {@link #inspect}, labels are adjusted for reuse by {@link TaskLabels#current}.
    */
   List<ContainerSummary> list(Map<String, @Nullable String> labels);
 
   /**
-   * Removes the networks that were created for tasks, except those that are wanted, used by a
-   * task's container that has not ended, or used by any other container.
+   * Removes the networks that were created for tasks, except the given ones and those used by any
+   * container other than an ended task's.
    *
-   * @param wanted ids of the swarm's networks to keep
+   * @param wanted the swarm IDs of the networks to keep
    * @return whether all other networks have been removed
    */
   boolean keepNetworks(Set<String> wanted);
 
-  /**
-   * Disconnects plain containers from the swarm's networks and removes these, as the node leaves.
-   *
-   * @return whether all of them have been removed
-   */
+  /** Disconnects standalone containers and removes the swarm's networks; true if all are gone. */
   default boolean leaveNetworks() {
     return keepNetworks(Set.of());
   }
 
-  /** Passes a container's output to the sink; returns at its end. */
+  /** Passes a container's output to the sink, and returns when the output ends. */
   void logs(String container, LogRequest request, LogSink sink);
 
-  /**
-   * Passes events of tasks' containers to the watcher until interrupted. Throws {@link
-   * EngineException} when the connection breaks.
-   */
+  /** Passes task containers' events to the watcher until interrupted; throws on disconnect. */
   void watch(EngineWatcher watcher);
 
-  /** Its images; empty if it keeps none on a disk. */
+  /** Returns the engine's image store; empty if the engine keeps no images on disk. */
   default Optional<ImageStore> images() {
     return Optional.empty();
   }
 
-  /** Whether it has {@link #volumes}. */
+  /** Whether {@link #volumes} is supported. */
   default boolean hasVolumes() {
     return false;
   }
 
-  /** Its volumes, for checking and moving them. */
+  /** Returns the engine's volumes, for checking them and moving them between nodes. */
   default VolumeStore volumes() {
     throw EngineException.refused("its engine keeps no volumes on a disk");
   }
@@ -145,31 +131,28 @@ public interface Engine {
     throw EngineException.refused("its engine asks no registries");
   }
 
-  /** The way of images to other nodes and from them; empty if it keeps none on a disk. */
+  /** Returns the API for copying images between nodes; empty if there are no images on disk. */
   default Optional<ImageExchange> exchange() {
     return Optional.empty();
   }
 
-  /**
-   * Returns the name under which a container is to be created from the image of a spec. Throws
-   * {@link EngineException} if that must not be.
-   */
+  /** Returns the reference to run for a spec's image; throws if that name must not be used. */
   default String runnable(String image) {
     return image;
   }
 
-  /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
+  /** Whether a volume exists and stores its data somewhere other than this node's disk. */
   boolean isRemoteVolume(String name);
 
-  /** Returns what the host of this node has. An engine without a disk lacks no path. */
+  /** Returns which of the queried objects exist on this node. The default reports all paths. */
   default Inventory inventory(InventoryQuery query, NodeId node) {
     return new Inventory(List.of(), query.paths(), List.of(), List.of());
   }
 
   /**
-   * Returns the paths at which a container gets a new volume because its image declares one.
+   * Returns the paths at which a container gets an anonymous volume because its image declares one.
    *
-   * @param volumesFrom the containers whose mounts it gets
+   * @param volumesFrom the containers whose mounts the container inherits
    */
   default List<String> imageVolumes(String image, List<String> volumesFrom) {
     return List.of();
@@ -180,10 +163,10 @@ public interface Engine {
     stop(container, Duration.ofSeconds(10));
   }
 
-  /** Gives a container a restart policy, such as {@code no} or {@code on-failure:3}. */
+  /** Sets a container's restart policy, such as {@code no} or {@code on-failure:3}. */
   default void setRestartPolicy(String container, String policy) {}
 
-  /** Returns what a running container uses; empty if that is not known. */
+  /** Returns the CPU and memory usage of a running container; empty if unknown. */
   default Optional<ContainerUsage> usage(String container) {
     return Optional.empty();
   }

@@ -22,7 +22,7 @@ public final class EngineCalls implements AutoCloseable {
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Allows this many calls at once, and this many long ones beside them. */
+  /** Sets separate concurrency limits for short and long calls. */
   public EngineCalls(int calls, int longCalls) {
     turns = new Semaphore(calls, true);
     longTurns = new Semaphore(longCalls, true);
@@ -33,9 +33,9 @@ public final class EngineCalls implements AutoCloseable {
   }
 
   /**
-   * Runs a short call. The deadline starts when the call does, not while it waits for a free slot.
-   * Cancelling the future interrupts the call; when the deadline passes, the future fails with
-   * {@link EngineException} (unavailable).
+   * Runs a short call. The timeout starts when the call does, not while it waits for a permit.
+   * Cancelling the future interrupts the call; on timeout, the future fails with {@link
+   * EngineException} (unavailable).
    */
   public <T> CompletableFuture<T> run(Duration deadline, Callable<T> call) {
     return free(() -> inTurn(turns, deadline, call));
@@ -46,7 +46,7 @@ public final class EngineCalls implements AutoCloseable {
     return free(() -> inTurn(longTurns, deadline, call));
   }
 
-  /** Runs work without a limit or a deadline, such as a stream; cancelling interrupts it. */
+  /** Runs work, such as a stream, with no permit or timeout. Cancelling interrupts it. */
   public <T> CompletableFuture<T> free(Callable<T> work) {
     Call<T> call = new Call<>(work);
     if (closed) {

@@ -31,32 +31,26 @@ public final class EngineException extends RuntimeException {
     REFUSED
   }
 
-  /** The engine could not be reached or did not answer in time. */
   public static EngineException unavailable(String message, Throwable cause) {
     return new EngineException(Kind.UNAVAILABLE, message, cause);
   }
 
-  /** The engine could not be reached or did not answer in time. */
   public static EngineException unavailable(String message) {
     return new EngineException(Kind.UNAVAILABLE, message);
   }
 
-  /** The container, image or network does not exist. */
   public static EngineException notFound(String message) {
     return new EngineException(Kind.NOT_FOUND, message);
   }
 
-  /** The name is in use, or the object is in a state that does not allow the call. */
   public static EngineException conflict(String message) {
     return new EngineException(Kind.CONFLICT, message);
   }
 
-  /** The engine refused the request. */
   public static EngineException refused(String message) {
     return new EngineException(Kind.REFUSED, message);
   }
 
-  /** The kind of failure. */
   public Kind kind() {
     return kind;
   }
@@ -66,7 +60,6 @@ public final class EngineException extends RuntimeException {
     return kind == Kind.UNAVAILABLE;
   }
 
-  /** The error message. */
   public String words() {
     String message = getMessage();
     return message == null ? kind.toString() : message;

@@ -5,19 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bridge that stands for an overlay network on this node's engine.
+ * The bridge network that implements an overlay network on this node's engine.
  *
- * @param name its name on the engine
- * @param onHost whether the host has its gateway address, as in the old layout
+ * @param name the network's name on the engine
+ * @param onHost whether the gateway address is on the host, as Skep 0.2.0 created overlays
  */
 public record EngineOverlay(OverlayNetwork network, String name, boolean onHost) {
   /**
-   * The name servers of a new container in these networks. The first is this node's. With the old
-   * layout it is the only one, and asks the user's servers itself.
+   * Returns the name servers for a new container in these overlays. The first is this node's DNS
+   * server. If all overlays are {@code onHost}, it is the only one, and forwards to the user's.
    *
-   * @param overlays at least one
-   * @param others whether the container is in other networks too
-   * @param users the servers that the container's user asked for
+   * @param overlays must not be empty
+   * @param others whether the container is also in other networks
    */
   public static List<String> nameServers(
       List<EngineOverlay> overlays, boolean others, List<String> users) {

@@ -7,10 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A managed plugin that is installed on the engine.
  *
- * @param name with its tag, as in {@code vault:latest}
- * @param types what it offers, as in {@code docker.secretprovider/1.0}
- * @param socketName the name of the socket that it listens on
- * @param propagatedMount the folder in the plugin whose mounts the host sees; null if it has none
+ * @param name the name with its tag, such as {@code vault:latest}
+ * @param types the interfaces that it implements, such as {@code docker.secretprovider/1.0}
+ * @param propagatedMount the plugin's directory whose mounts the host sees; null if it has none
  */
 public record EnginePlugin(
     String id,
@@ -21,22 +20,21 @@ public record EnginePlugin(
     @Nullable String propagatedMount) {
   private static final String SOCKETS = "/run/docker/plugins";
 
-  /** Copies the list. */
   public EnginePlugin {
     types = List.copyOf(types);
   }
 
-  /** Where it listens on the engine's host, while it is enabled. */
+  /** Returns the path of the plugin's socket on the engine's host; it exists only while enabled. */
   public Path socket() {
     return Path.of(SOCKETS, id, socketName);
   }
 
-  /** Whether a user means this plugin by that name; a name without a tag has the tag latest. */
+  /** Whether the name refers to this plugin; a missing tag means {@code latest}. */
   public boolean isNamed(String other) {
     return tagged(name).equals(tagged(other));
   }
 
-  /** A colon before the last slash belongs to the port of a registry. */
+  /** Adds {@code :latest} if there is no tag. A colon before the last slash starts a port. */
   private static String tagged(String name) {
     return name.lastIndexOf(':') > name.lastIndexOf('/') ? name : name + ":latest";
   }

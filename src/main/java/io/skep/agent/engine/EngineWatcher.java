@@ -5,9 +5,8 @@ public interface EngineWatcher {
   /** The connection is established. Events from before this call are not delivered. */
   void connected();
 
-  /** Something happened to a container. */
   void event(EngineEvent event);
 
-  /** The engine's own description may have changed. */
+  /** The result of {@link Engine#describe} may have changed. */
   void changed();
 }

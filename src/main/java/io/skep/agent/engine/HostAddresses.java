@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 public final class HostAddresses {
   private HostAddresses() {}
 
-  /** Returns those of the devices with certain names, but for link-local IPv6 addresses. */
+  /** Returns the addresses of the interfaces whose names match, except link-local IPv6 ones. */
   public static List<InetAddress> of(Predicate<String> device) {
     try {
       return NetworkInterface.networkInterfaces()
@@ -24,14 +24,14 @@ public final class HostAddresses {
           .filter(each -> !(each instanceof Inet6Address && each.isLinkLocalAddress()))
           .toList();
     } catch (SocketException e) {
-      return List.of(); // No device has an address.
+      return List.of(); // No interface has an address.
     }
   }
 
   /**
-   * Returns the values of {@code HostIp} for a port in host mode; the empty one stands for all.
+   * Returns the {@code HostIp} values for a port in host mode; an empty string means all addresses.
    *
-   * @throws EngineException if this host has none of the addresses
+   * @throws EngineException if this host has no address in the scope's CIDR blocks
    */
   public static List<String> bindings(PublishScope scope) {
     if (scope.equals(PublishScope.ANY)) {
@@ -44,7 +44,7 @@ public final class HostAddresses {
     return found;
   }
 
-  /** Returns the addresses that a socket must be bound to, to take those of a scope. */
+  /** Returns the addresses to bind in order to listen on all host addresses in a scope. */
   public static List<String> within(PublishScope scope, List<InetAddress> own) {
     List<String> found = new ArrayList<>();
     for (String block : scope.blocks()) {
@@ -54,7 +54,7 @@ public final class HostAddresses {
           found.add(block.substring(0, block.indexOf('/')));
         }
       } else if (single.isPresent() && block.startsWith("127.")) {
-        found.add(single.get()); // The host has all of these, though it names only one.
+        found.add(single.get()); // Every 127.x address is local, though only one is listed.
       } else {
         own.stream()
             .filter(new PublishScope(List.of(block))::contains)

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the host's own IPv6 working while it forwards the packets of containers. A kernel that
- * forwards drops the routes that routers have advertised, unless {@code accept_ra} is 2.
+ * Keeps the host's own IPv6 connectivity while it forwards packets for containers. With forwarding
+ * on, the kernel drops routes learned from router advertisements unless {@code accept_ra} is 2. An
+ * uplink is any interface other than loopback and those of Docker and Skep.
  */
 public final class HostIpv6 {
   private static final Logger LOG = LoggerFactory.getLogger(HostIpv6.class);
@@ -25,11 +26,11 @@ public final class HostIpv6 {
   private static final String DEVICES = "/proc/sys/net/ipv6/conf/";
   private static final String FORWARDING = "forwarding";
 
-  /** What is no uplink. The engine itself turns advertisements off on bridges of other names. */
+  /** Matches non-uplinks. On bridges with other names, the engine itself turns accept_ra off. */
   private static final Pattern INNER =
       Pattern.compile("all|default|lo|docker.*|br-[0-9a-f]{12}|veth.*|(ov|vx)[0-9]+|vxm|skep.*");
 
-  /** The link-local address that a node has in the bridges of the routing mesh. */
+  /** The node's link-local address on the routing mesh's bridges. */
   public static final String LINK_LOCAL = "fe80::53";
 
   private static boolean warned;
@@ -37,8 +38,8 @@ public final class HostIpv6 {
   private HostIpv6() {}
 
   /**
-   * Lets the host's uplinks go on listening to routers. Call it before anything turns forwarding
-   * on. A host that is a router by its owner's will stays as it is.
+   * Makes the uplinks keep accepting router advertisements. Must be called before forwarding is
+   * turned on. Leaves a host unchanged if its administrator has configured it as a router.
    */
   public static synchronized void keepRouters() {
     if (!OverlayNames.hasIpv6()) {
@@ -66,9 +67,9 @@ public final class HostIpv6 {
   }
 
   /**
-   * Turns forwarding on, also before the engine creates a network with IPv6. If the engine did
-   * that, it would set the firewall's policy for forwarded packets to DROP for good; with its
-   * nftables backend, it refuses the network.
+   * Turns forwarding on. Must be called before the engine creates an IPv6 network: if the engine
+   * turned forwarding on itself, it would permanently set the firewall's forward policy to DROP, or
+   * with its nftables backend refuse the network.
    */
   public static synchronized void forward() {
     keepRouters();
@@ -84,9 +85,8 @@ public final class HostIpv6 {
   }
 
   /**
-   * Does what {@link #keepRouters} does after a reboot, at which the engine has turned forwarding
-   * on for the swarm before the daemon ran. Returns the uplinks that have lost their advertised
-   * routes by that.
+   * Like {@link #keepRouters}, for use after a reboot at which the engine turned forwarding on for
+   * the swarm before this daemon started. Returns the uplinks that lost their advertised routes.
    */
   public static synchronized List<String> regainRouters() throws IOException {
     if (!OverlayNames.hasIpv6() || wasNoRouter() || !forwards()) {
@@ -104,7 +104,7 @@ public final class HostIpv6 {
     return deaf;
   }
 
-  /** For a mesh bridge that it created with IPv6, an engine turns forwarding on when it starts. */
+  /** Whether the engine gave the mesh bridge IPv6, and so turns forwarding on at startup. */
   private static boolean forwardsForMeshBridge() {
     String first = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));
     return has(OverlayNames.MESH_BRIDGE, first) && !has(OverlayNames.MESH_BRIDGE, LINK_LOCAL);
@@ -117,29 +117,27 @@ public final class HostIpv6 {
     }
   }
 
-  /** Returns the file of a device's parameter. */
+  /** Returns the path of an interface's IPv6 sysctl. */
   public static String parameter(String device, String name) {
     return DEVICES + device + "/" + name;
   }
 
-  /** Whether the kernel forwards IPv6 packets. */
   public static boolean forwards() {
     return HostParameters.value(parameter("all", FORWARDING)).equals("1");
   }
 
-  /** Whether the host forwarded no IPv6 packets before the swarm needed that. */
+  /** Whether IPv6 forwarding was off before the swarm needed it. */
   public static boolean wasNoRouter() {
     return HostParameters.remembered().contains(parameter("all", FORWARDING) + " 0");
   }
 
-  /** Whether a device has an IPv6 address. */
   public static boolean has(String device, String address) {
     String digits = HexFormat.of().formatHex(InetAddress.ofLiteral(address).getAddress());
     return HostParameters.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
         .anyMatch(line -> line.startsWith(digits) && line.endsWith(" " + device));
   }
 
-  /** Returns the uplinks that the host had when it did not forward yet. */
+  /** Returns the uplinks that the host had before forwarding was turned on. */
   public static List<String> firstUplinks() {
     return wasNoRouter()
         ? outer(

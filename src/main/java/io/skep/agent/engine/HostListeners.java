@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads from the kernel's tables at which ports the programs of this host listen. */
+/** Reads from {@code /proc/net} the ports on which this host's programs listen. */
 public final class HostListeners {
   private static final String LISTENS = "0A";
   private static final String UNCONNECTED = "07";
 
   private HostListeners() {}
 
-  /** Returns the ports of TCP and UDP. */
+  /** Returns all listening TCP ports and all bound, unconnected UDP ports. */
   public static List<BoundPort> all() {
     List<BoundPort> all = new ArrayList<>();
     for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Remembers the values that kernel parameters had before the swarm changed them, so that a node can
- * restore them when it leaves. Like the parameters, the record outlives the daemon but no reboot.
+ * Saves the values that sysctls had before the swarm changed them, so that a node can restore them
+ * when it leaves. Like the sysctls, the saved values survive a daemon restart but no reboot.
  */
 public final class HostParameters {
   private HostParameters() {}
 
   /**
-   * Returns the file with one line for each parameter: its file, a space and its earlier value.
-   * Each network namespace has its own, as it has its own parameters.
+   * Returns the file of saved values, with one {@code PATH VALUE} line per sysctl. Each network
+   * namespace has its own file, because it has its own sysctls.
    */
   public static Path record() {
     try {
@@ -27,12 +27,12 @@ public final class HostParameters {
     }
   }
 
-  /** Returns the present value; empty if the kernel does not have the parameter. */
+  /** Returns a sysctl's current value; empty if the kernel does not have it. */
   public static String value(String file) {
     return String.join("", lines(Path.of(file))).strip();
   }
 
-  /** Sets a parameter, unless the kernel lacks it, as that of a device which has gone. */
+  /** Sets a sysctl. Does nothing if it does not exist, as when its interface has been removed. */
   public static void write(String file, String value) throws IOException {
     try {
       Files.writeString(Path.of(file), value, StandardOpenOption.WRITE);
@@ -43,7 +43,7 @@ public final class HostParameters {
     }
   }
 
-  /** Gives the chosen parameters their earlier values, and forgets all. */
+  /** Restores the sysctls whose paths match the filter, and discards all saved values. */
   public static void restore(Predicate<String> chosen) throws IOException {
     for (String line : remembered()) {
       String[] words = line.split(" ", 2);
@@ -54,17 +54,16 @@ public final class HostParameters {
     Files.deleteIfExists(record());
   }
 
-  /** Returns the lines of the record. */
   static List<String> remembered() {
     return lines(record());
   }
 
-  /** Notes the present value, unless an earlier one is known. */
+  /** Saves a sysctl's current value, unless one is already saved. */
   public static void remember(String file) throws IOException {
     remember(file, value(file));
   }
 
-  /** Notes the value that a parameter has without the swarm, unless one is known. */
+  /** Saves the given value as a sysctl's original one, unless one is already saved. */
   static void remember(String file, String value) throws IOException {
     if (remembered().stream().noneMatch(line -> line.startsWith(file + " "))) {
       String line = file + " " + value + "\n";
@@ -72,7 +71,7 @@ public final class HostParameters {
     }
   }
 
-  /** Returns no lines for a file that is not there, such as that of a device which has gone. */
+  /** Reads a file; returns no lines if that fails, as for an interface that has been removed. */
   static List<String> lines(Path file) {
     try {
       return Files.readAllLines(file);

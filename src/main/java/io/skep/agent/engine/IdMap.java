@@ -7,21 +7,21 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Which user or group of the host an id in a container stands for. */
+/** Maps the user or group IDs of containers to those of the host (Docker's userns-remap). */
 public record IdMap(List<Range> ranges) {
   private static final long ALL = 1L << Integer.SIZE;
 
-  /** That of an engine without user namespaces. */
+  /** The identity mapping, for an engine without user namespaces. */
   public static final IdMap SAME = new IdMap(List.of(new Range(0, ALL)));
 
-  /** Ids of the host. Those of a container fill one range after the other. */
+  /** A range of host IDs. Container IDs, starting at 0, fill the ranges in order. */
   public record Range(long first, long count) {}
 
   /**
-   * Finds an engine's ranges among the lines of {@code /etc/subuid} or {@code /etc/subgid}. If they
-   * are not there, as in Skep's own container, it is taken to have a single one.
+   * Finds the engine's ranges in the lines of {@code /etc/subuid} or {@code /etc/subgid}. If they
+   * are missing, as in Skep's own container, assumes a single range starting at {@code root}.
    *
-   * @param root what id 0 is on the host
+   * @param root the host ID of the containers' ID 0
    */
   public static IdMap of(long root, List<String> lines) {
     Map<String, List<Range>> byOwner = new TreeMap<>();
@@ -33,7 +33,7 @@ public record IdMap(List<Range> ranges) {
             .add(new Range(Long.parseLong(fields[1]), Long.parseLong(fields[2])));
       }
     }
-    // Root's range tells whether the engine took them in the order of the file, or sorted them.
+    // The engine may use the ranges in file order or sorted; pick the order that starts at root.
     return new IdMap(
         byOwner.values().stream()
             .flatMap(
@@ -45,7 +45,7 @@ public record IdMap(List<Range> ranges) {
             .orElse(List.of(new Range(root, ALL - root))));
   }
 
-  /** Returns the id on the host, unsigned; throws {@link EngineException} if there is none. */
+  /** Returns the unsigned host ID; throws {@link EngineException} if the ID is not mapped. */
   public int onHost(int id) {
     long before = 0;
     for (Range range : ranges) {

@@ -10,21 +10,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds where an engine on this host keeps images and the files of containers. With the containerd
- * store, the default since Docker Engine 29, that is containerd's directory, which the engine's API
- * does not tell.
+ * Finds the directory in which a local engine stores images and container files. With the
+ * containerd store, the default since Docker Engine 29, that is containerd's root directory, which
+ * the engine's API does not report.
  *
  * @param host the root of the host's file system
  */
 public record ImageDirectory(Path host) {
-  /** For the host of this process. */
   public static final ImageDirectory HERE = new ImageDirectory(Path.of("/"));
 
   private static final String SOCKET = "/run/containerd/containerd.sock";
   private static final String CONFIG = "/etc/containerd/config.toml";
   private static final String DEFAULT_ROOT = "/var/lib/containerd";
 
-  /** Containerd makes this in its directory when it starts. */
+  /** Containerd creates this subdirectory of its root at startup. */
   private static final String CONTENT = "io.containerd.content.v1.content";
 
   private static final Pattern TABLE = Pattern.compile("\\s*\\[+\\s*(\\w[^\\]]*?)\\s*].*");
@@ -57,8 +56,8 @@ public record ImageDirectory(Path host) {
   }
 
   /**
-   * Whether the engine uses the containerd of the system, or else one that it has started itself.
-   * Before API 1.46 it does not name the socket, and takes the system's if that exists.
+   * Whether the engine uses the system's containerd rather than one that it started itself. Before
+   * API 1.46 the engine does not report the socket, and uses the system's if that exists.
    */
   private boolean isSystems(String address, List<String> config) {
     String socket = address.replaceFirst("^unix://", "").replaceFirst("^/var/run/", "/run/");
@@ -75,7 +74,7 @@ public record ImageDirectory(Path host) {
     }
   }
 
-  /** Reads a text from TOML; the table at the top has an empty name. */
+  /** Reads a string value from TOML lines; the top-level table has the empty name. */
   private static Optional<String> setting(List<String> lines, String table, String key) {
     String current = "";
     for (String line : lines) {

@@ -10,68 +10,50 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Takes images out of an engine and puts them in, layer by layer. All methods block, and throw
- * {@link EngineException} if the engine refuses or does not answer.
+ * Exports and imports an engine's images layer by layer, to copy them between nodes. A {@link
+ * PinnedImage} is an image without a registry, which nodes store under a special pinned tag. All
+ * methods block, and throw {@link EngineException} if the engine refuses or does not respond.
  */
 public interface ImageExchange {
-  /**
-   * A layer as a node stores it, perhaps compressed.
-   *
-   * @param digest that of the stored bytes
-   * @param type its media type
-   */
+  /** A layer as a node stores it, possibly compressed. The digest is that of the stored bytes. */
   record Layer(String digest, String type, long size) {}
 
-  /** Takes layers, in any order. */
+  /** Receives layers, in any order. */
   interface Sink {
-    /** Returns where all bytes of this layer go; the next call ends it. */
+    /** Returns the stream to write the layer to. The next call ends the layer. */
     OutputStream layer(Layer layer) throws IOException;
   }
 
   /** An image that can be read. */
   interface Source {
-    /** Returns its configuration, whose digest is its ID. */
+    /** Returns the image config, whose digest is the image's ID. */
     byte[] config();
 
-    /** Returns its layers, the lowest first. */
+    /** Returns the layers, bottom first. */
     List<Layer> layers();
 
-    /** Writes each of these layers once. */
+    /** Writes each of the given layers once. */
     void write(Set<Layer> wanted, Sink sink) throws IOException;
   }
 
-  /** An image that is being loaded. Closing it before its end leaves no image. */
+  /** An image that is being loaded. Closing it before {@link #finish} leaves no image behind. */
   interface Load extends Sink, Closeable {
-    /** Returns the layers that the engine lacks. */
+    /** Returns the layers that the engine does not have. */
     Set<Layer> missing();
 
-    /**
-     * Has the engine check the layers against the configuration, and then gives the image its tag.
-     */
+    /** Has the engine verify the layers against the config, and then sets the pinned tag. */
     void finish() throws IOException;
   }
 
-  /** Returns what a name means; empty if the engine has no such image. */
+  /** Resolves an image name; empty if the engine has no such image. */
   Optional<FoundImage> find(String name);
 
-  /**
-   * Whether the engine has the image under its own tag, or under its name, which then gives it that
-   * tag.
-   */
+  /** Sets the pinned tag if the engine has the image by name; returns whether the tag exists. */
   boolean keep(PinnedImage image);
 
-  /**
-   * Opens an image that is kept.
-   *
-   * @param exported whether to have the engine export it, although its files could be read, which
-   *     is faster
-   */
+  /** Opens a pinned image. Reads the store's files, which is faster, unless export is forced. */
   Source open(PinnedImage image, boolean exported) throws IOException;
 
-  /**
-   * Prepares to load an image; refuses one of another platform.
-   *
-   * @throws NoRoomException if the disk is too full for it
-   */
+  /** Starts a load. Fails for another platform, or with {@link NoRoomException} on a full disk. */
   Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException;
 }

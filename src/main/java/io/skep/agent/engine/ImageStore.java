@@ -11,31 +11,29 @@ import java.util.function.BiConsumer;
 
 /** The images of an engine. All methods block, and throw {@link EngineException}. */
 public interface ImageStore {
-  /**
-   * The ids of all images, also intermediate ones, each with that of its parent or an empty text.
-   */
+  /** Maps the ID of every image, including intermediate ones, to its parent's ID or to "". */
   Map<String, String> parents();
 
-  /** Finds an image by a name or its id. */
+  /** Finds an image by name or ID. */
   Optional<LocalImage> find(String reference);
 
-  /** The images that have a tag under which a pinned image is kept. */
+  /** Lists the images with a pinned tag, under which Skep stores images that have no registry. */
   default List<LocalImage> pinned() {
     return List.of();
   }
 
-  /** The ids of the images of all containers, running or not. */
+  /** Returns the image IDs of all containers, running or not. */
   Set<String> inUse();
 
-  /** Removes an image without force, so the engine refuses one that a container has. */
+  /** Removes an image without force, so the engine refuses if a container uses it. */
   void remove(LocalImage image);
 
-  /** The directory with the images; empty if it is not found, or on another host. */
+  /** Returns the directory that holds the images; empty if it is not found or on another host. */
   Optional<Path> directory();
 
   /**
-   * Reports the id of each image that is loaded, tagged or deleted, with the time, until the
-   * connection ends. Begins with the past events that the engine still has.
+   * Reports the ID and time of each image that is loaded, tagged or deleted, until the connection
+   * ends. Starts with the past events that the engine has buffered.
    */
   void watch(BiConsumer<String, Instant> replaced);
 }

@@ -5,6 +5,6 @@ import java.time.Instant;
 /** Receives a container's output; may block to slow down the reader. */
 @FunctionalInterface
 public interface LogSink {
-  /** A piece of output: a line, or a part of a line that the engine has split. */
+  /** Receives a line, or a part of a line that the engine has split. */
   void piece(boolean stderr, Instant time, byte[] data);
 }

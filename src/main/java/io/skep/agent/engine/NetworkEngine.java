@@ -7,35 +7,30 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the node's networking needs of an engine that runs containers on this host. All methods
- * block, may be interrupted, and throw {@link EngineException}.
+ * The engine operations that the node's networking needs. The gateway network ({@code
+ * docker_gwbridge}) is the route to the outside for containers in overlays. All methods block, may
+ * be interrupted, and throw {@link EngineException}.
  */
 public interface NetworkEngine {
-  /** The id of the bridge that connects containers to the routing mesh. */
+  /** The network ID used for the bridge that connects containers to the routing mesh. */
   String MESH = "mesh";
 
-  /** The id of {@link OverlayNames#GATEWAY_BRIDGE}, if this node has made it. */
+  /** The network ID used for the gateway network, if this node created it. */
   String GATEWAY = "gateway";
 
   /** Whether the containers run on this host, so that its kernel connects them. */
   boolean isLocal();
 
-  /**
-   * Lists the running containers that are in networks made for the swarm, or that have left them
-   * and still ask this node for names.
-   */
+  /** Lists the running containers that use the swarm's networks or this node's DNS server. */
   List<NetworkedContainer> networked();
 
-  /** Makes this node's part of an overlay network for a plain container, unless it exists. */
+  /** Creates this node's bridge for an overlay, if missing, for a standalone container to join. */
   EngineOverlay ensure(OverlayNetwork network);
 
-  /**
-   * Whether the engine turns IPv6 forwarding on at each start for a network of the swarm, although
-   * the host is no router.
-   */
+  /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
   boolean forwardsForSwarm();
 
-  /** Removes this node's part of a network that the swarm has removed, unless it is in use. */
+  /** Removes this node's bridge for a network that the swarm has removed, unless it is in use. */
   void release(String network);
 
   /**
@@ -47,23 +42,19 @@ public interface NetworkEngine {
   boolean alignGateway(String container);
 
   /**
-   * Tells a container's endpoint in the gateway network of the containers that have come since it
-   * was connected. Does nothing if it has none, runs, or is gone.
+   * Updates a stopped container's gateway endpoint, so that the engine's DNS does not resolve newer
+   * containers to their gateway addresses. Does nothing if there is no such endpoint.
    *
    * @param coming the host names of tasks that may start at the same time
    */
   void beforeStart(String container, Supplier<List<String>> coming);
 
-  /** A container on the engine. */
   record Listed(String id, String name, boolean running) {}
 
-  /**
-   * Lists all containers, running or not, by their ids and by the values of their labels {@link
-   * TaskLabels#CONTAINER}.
-   */
+  /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
   Map<String, Listed> containers();
 
-  /** The host name of a container; empty if the container is gone. */
+  /** Returns the host name of a container; empty if the container is gone. */
   Optional<String> hostname(String container);
 
   /** Runs a callback whenever a container starts, ends or changes its name or its networks. */

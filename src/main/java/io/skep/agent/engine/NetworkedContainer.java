@@ -5,22 +5,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A running container in networks that were made for the swarm.
+ * A running container in the swarm's networks, as the node's routing and DNS see it.
  *
- * @param task the id of its task; empty for a plain container
- * @param pid its first process, through which its network namespace is found
- * @param addresses its IPv4 addresses by the network's id in the swarm; {@link NetworkEngine#MESH}
- *     stands for the bridge of the routing mesh, or else for the gateway bridge
- * @param addresses6 its IPv6 addresses in the same way; see also {@link OverlayNames#meshAddress6}
- * @param macs the hardware address of each of its IPv4 addresses
- * @param all its addresses in all networks, but for the engine's own internal ones
- * @param resolved whether it was created to ask this node for names
- * @param nameservers those that its user asked for; empty for the host's
- * @param links the names that its {@code --link} options stand for, by their aliases in lower case
- * @param resolver the address at which it was created to ask this node for names; empty for none
- * @param gatewayNames those by which the engine knows it in the gateway network; empty outside
- * @param localNetworks the names of its networks that are no overlays, if it is in the gateway
- *     network
+ * @param task the task ID; empty for a standalone container
+ * @param pid the PID of its first process, used to find its network namespace
+ * @param addresses IPv4 addresses by swarm network ID; the key {@link NetworkEngine#MESH} stands
+ *     for the routing mesh's bridge, or else for the gateway network ({@code docker_gwbridge})
+ * @param addresses6 IPv6 addresses with the same keys; see also {@link OverlayNames#meshAddress6}
+ * @param macs the MAC address for each IPv4 address
+ * @param all the addresses in all networks, except internal networks outside the swarm
+ * @param resolved whether the container was created to use this node's DNS server
+ * @param nameservers the name servers that the user requested; empty to use the host's
+ * @param links the targets of {@code --link} options, by lower-case alias
+ * @param resolver the address of this node's DNS server in its settings; empty for none
+ * @param gatewayNames its DNS names in the gateway network; empty if it is not in that network
+ * @param localNetworks its non-overlay networks, if it is in the gateway network
  */
 public record NetworkedContainer(
     String id,
@@ -37,7 +36,6 @@ public record NetworkedContainer(
     String resolver,
     List<String> gatewayNames,
     List<String> localNetworks) {
-  /** Copies the collections. */
   public NetworkedContainer {
     addresses = Map.copyOf(addresses);
     addresses6 = Map.copyOf(addresses6);
@@ -49,7 +47,6 @@ public record NetworkedContainer(
     localNetworks = List.copyOf(localNetworks);
   }
 
-  /** Returns the container with another {@link #resolver}. */
   public NetworkedContainer withResolver(String other) {
     return new NetworkedContainer(
         id,

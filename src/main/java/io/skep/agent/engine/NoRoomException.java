@@ -3,7 +3,7 @@ package io.skep.agent.engine;
 import java.io.IOException;
 import java.io.Serial;
 
-/** An engine's disk lacks the room to load an image. Nothing of the image has been stored. */
+/** The engine's disk is too full to load an image. No part of the image has been stored. */
 public final class NoRoomException extends IOException {
   @Serial private static final long serialVersionUID = 1;
 
@@ -14,7 +14,6 @@ public final class NoRoomException extends IOException {
     this.bytes = bytes;
   }
 
-  /** How many bytes must be free. */
   public long bytes() {
     return bytes;
   }

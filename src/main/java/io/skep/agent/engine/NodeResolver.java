@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Puts this node's name server into a container's settings, and finds it there again. */
+/** Writes the address of this node's DNS server into a container's settings, and reads it back. */
 public final class NodeResolver {
   private NodeResolver() {}
 
   /**
-   * Changes the body of {@code POST /containers/create}, so that the container asks this node
-   * first. Labels tell its address from the servers that the user asked for.
+   * Changes the body of {@code POST /containers/create}, so that the container queries this node's
+   * DNS server first. Labels record that address and the servers that the user requested.
    *
-   * @param overlays at least one
-   * @param others whether the container is in other networks too
+   * @param overlays must not be empty
+   * @param others whether the container is also in other networks
    */
   public static void put(ObjectNode container, List<EngineOverlay> overlays, boolean others) {
     ObjectNode labels = container.withObjectProperty("Labels");
@@ -36,17 +36,18 @@ public final class NodeResolver {
       pastTheEngine(servers.getFirst()).ifPresent(host.withArrayProperty("Dns")::add);
     }
     labels.put(TaskLabels.RESOLVER, servers.getFirst());
-    // An empty value overrides one that a committed image passes on.
+    // Even an empty value is set, to override a label inherited from a committed image.
     if (!users.isEmpty() || !labels.has(TaskLabels.TASK_ID)) {
       labels.put(TaskLabels.NAME_SERVERS, String.join(",", users));
     }
   }
 
   /**
-   * Some engines forward no query of a container that has only internal networks (CVE-2024-29018),
-   * so names would fail until it has its rules. They leave IPv6 servers in its {@code resolv.conf},
-   * and so this form of an IPv4 address. It does not suit a container that may join a local network
-   * later: musl asks all servers at once, and this one does not know the names there.
+   * Returns the server's IPv4-mapped IPv6 address, which bypasses the engine's DNS proxy because
+   * engines leave IPv6 servers in {@code resolv.conf}. Some engines forward no queries from a
+   * container with only internal networks (CVE-2024-29018), so lookups would fail until the node
+   * has installed its DNS redirect rules. Not for a container that may join a local network later:
+   * musl queries all servers in parallel, and this one does not know that network's names.
    */
   private static Optional<String> pastTheEngine(String server) {
     return Ipv4Block.address(server)
@@ -54,7 +55,7 @@ public final class NodeResolver {
   }
 
   /**
-   * The address at which a container was created to ask this node for names; empty for none.
+   * Returns the address of this node's DNS server in a container's settings; empty for none.
    *
    * @param dns the container's name servers on the engine
    * @param oldAddresses see {@link #oldAddresses}
@@ -69,8 +70,8 @@ public final class NodeResolver {
   }
 
   /**
-   * The gateways of an internal overlay with the old layout, at which its containers ask for names
-   * without a label that says so. Empty for any other network of the engine.
+   * Returns the gateway addresses of an internal overlay created by Skep 0.2.0, whose containers
+   * use them for DNS without a label that says so. Empty for any other network.
    */
   public static List<String> oldAddresses(JsonNode network) {
     List<String> gateways = new ArrayList<>();
@@ -82,7 +83,7 @@ public final class NodeResolver {
     return gateways;
   }
 
-  /** The name servers that the user of a container with these labels asked for. */
+  /** Returns the name servers that the user requested, from a container's labels. */
   public static List<String> usersServers(JsonNode labels) {
     String servers = labels.path(TaskLabels.NAME_SERVERS).asText("");
     return servers.isEmpty() ? List.of() : List.of(servers.split(","));

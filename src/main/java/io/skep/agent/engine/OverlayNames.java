@@ -13,16 +13,15 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Names, addresses and sizes that the engine and the kernel must agree on. */
+/** The names and addresses of overlay networks on which the engine and the kernel must agree. */
 public final class OverlayNames {
 
-  /** The driver option for the name of a bridge. */
   public static final String BRIDGE = "com.docker.network.bridge.name";
 
-  /** The bridge of the tasks that publish ports in the routing mesh, and have no gateway bridge. */
+  /** The bridge for tasks that publish routing mesh ports and are not on the gateway bridge. */
   public static final String MESH_BRIDGE = "skepmesh";
 
-  /** The IPv6 addresses in this bridge, the same on every node. */
+  /** The IPv6 subnet of {@link #MESH_BRIDGE}, the same on every node. */
   public static final String MESH_SUBNET6 = "fd53:6b65:7001::/64";
 
   /**
@@ -31,10 +30,10 @@ public final class OverlayNames {
    */
   public static final String GATEWAY_BRIDGE = "docker_gwbridge";
 
-  /** The IPv6 addresses in this bridge, the same on every node. */
+  /** The IPv6 subnet of {@link #GATEWAY_BRIDGE}, the same on every node. */
   public static final String GATEWAY_SUBNET6 = "fd53:6b65:7002::/64";
 
-  /** Where containers find the name server if their overlay network has an address on the host. */
+  /** The node's DNS address for containers whose overlay has its gateway address on the host. */
   public static final String NAME_SERVER = "169.254.53.53";
 
   private static final List<Path> IPV6_OFF =
@@ -59,25 +58,25 @@ public final class OverlayNames {
   }
 
   /**
-   * The IPv6 address that a node gives a container in one of the two bridges above, if the engine
-   * gives none. The host has the subnet's address 1.
+   * Returns the IPv6 address that the node gives a container on the mesh or gateway bridge if the
+   * engine assigns none. The host has address 1 of the subnet.
    */
   public static String meshAddress6(String subnet6, String ipv4) {
     long number = Ipv4Block.address(ipv4).orElseThrow();
     return IpBlock.text(IpBlock.plus(IpBlock.first(subnet6), number));
   }
 
-  /** The UDP port of encrypted networks, on all nodes: the one after that of the others. */
+  /** Returns the UDP port of encrypted networks, which is the same on all nodes. */
   public static int tunnelPort(int vxlanPort) {
     return vxlanPort + 1;
   }
 
-  /** The bridge of an overlay network on each node. */
+  /** Returns the name of an overlay's bridge device, given its VXLAN ID. */
   public static String bridge(long vxlan) {
     return "ov" + vxlan;
   }
 
-  /** The name of an overlay on an engine that has a network of the overlay's own name. */
+  /** Returns an overlay's name on an engine where a local network already has its usual name. */
   public static String besideLocal(String name, String id) {
     return name + "-" + id;
   }
@@ -87,15 +86,12 @@ public final class OverlayNames {
     return bridge.matches("ov[0-9]+");
   }
 
-  /** The VXLAN device in this bridge. */
+  /** Returns the name of an overlay's VXLAN device, given its VXLAN ID. */
   public static String device(long vxlan) {
     return "vx" + vxlan;
   }
 
-  /**
-   * The hardware address of the container with this IPv4 address. All nodes derive it, so none has
-   * to ask for it.
-   */
+  /** Derives a container's MAC address from its IPv4 address, so that no node has to look it up. */
   public static String mac(String ipv4) {
     long number =
         Ipv4Block.address(ipv4)
@@ -104,16 +100,16 @@ public final class OverlayNames {
     return "02:42:" + HexFormat.ofDelimiter(":").formatHex(octets); // Faster than formatted().
   }
 
-  /** The address of a container without the prefix length. */
+  /** Returns a container's address without the prefix length. */
   public static String ip(OverlayAttachment attachment) {
     return attachment.address().substring(0, attachment.address().indexOf('/'));
   }
 
   /**
-   * Where a container in these networks asks for names. One that has no way out of its networks
-   * reaches this node at their gateway only.
+   * Returns the address of the node's DNS server for a container in these networks. A container
+   * with only internal networks can reach the node only at their gateway address.
    *
-   * @param others whether it is in other networks too
+   * @param others whether the container is also in other networks
    */
   public static String nameServer(Collection<OverlayNetwork> networks, boolean others) {
     return others || !networks.stream().allMatch(OverlayNetwork::internal)
@@ -121,7 +117,7 @@ public final class OverlayNames {
         : networks.stream().map(OverlayNames::gateway).findFirst().orElse(NAME_SERVER);
   }
 
-  /** The IPv4 address of this node in a network. */
+  /** Returns this node's IPv4 gateway address in a network. */
   public static String gateway(OverlayNetwork network) {
     return network.pools().stream()
         .filter(IpamPool::ofIpv4)

@@ -9,56 +9,55 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Derives the MTUs of overlay networks. As in Docker, their option is the MTU between the hosts, of
- * which the containers get what the encapsulation leaves.
+ * Derives the MTUs of overlay networks. As in Docker, a network's MTU option is the MTU between the
+ * hosts, and containers get that minus the encapsulation overhead.
  *
- * @param hosts the smallest MTU of the nodes' own devices; 0 while the swarm has an earlier format
+ * @param hosts the smallest MTU of the nodes' interfaces; 0 while the swarm still uses the data
+ *     format of a release that did not record it
  * @param ipv6 whether the nodes reach each other over IPv6
  */
 public record PacketSizes(int hosts, boolean ipv6) {
-  /** What IPv6 needs of a device. */
   public static final int LEAST_FOR_IPV6 = 1280;
 
-  /** The bytes of a packet that WireGuard needs for itself, over IPv6 too. */
+  /** The bytes that WireGuard adds to a packet; enough for IPv6 too. */
   public static final int WIREGUARD = 80;
 
   private static final int VXLAN = 50;
   private static final int VXLAN6 = 70;
   private static final int MOST_NAMED = 10;
 
-  /** Returns those for these nodes, whose addresses are of one IP version. */
+  /** Returns the sizes for these nodes, whose addresses all have the same IP version. */
   public static PacketSizes of(Collection<Peer> nodes) {
     return new PacketSizes(
         nodes.stream().mapToInt(Peer::mtu).filter(mtu -> mtu > 0).min().orElse(0),
         nodes.stream().anyMatch(node -> node.address().contains(":")));
   }
 
-  /** What VXLAN adds to a packet on its way between two hosts. */
   public int overhead() {
     return ipv6 ? VXLAN6 : VXLAN;
   }
 
-  /** The size of the largest packet between the hosts, for a network without the option. */
+  /** Returns the MTU between the hosts, for a network without the MTU option. */
   public int between() {
     return hosts == 0 ? NetworkMtu.USUAL : hosts;
   }
 
-  /** The same for any network. */
+  /** Returns the MTU between the hosts for the given network. */
   public int between(OverlayNetwork network) {
     return ofContainers(network).isPresent()
         ? between()
         : NetworkMtu.of(network.options()).orElse(between());
   }
 
-  /** The MTU of a network's containers, or that of the routing mesh. */
+  /** Returns the MTU of the containers in a network; for ingress, that of the routing mesh. */
   public int inside(OverlayNetwork network) {
-    // Nodes of earlier releases leave 50 bytes in overlays, whatever the version of IP is.
+    // Nodes of earlier releases subtract 50 bytes for overlays, even over IPv6.
     int plain = hosts == 0 && !network.ingress() ? VXLAN : overhead();
     int left = between(network) - (network.isEncrypted() ? VXLAN + WIREGUARD : plain);
     return ofContainers(network).orElse(hasIpv6(network) ? Math.max(left, LEAST_FOR_IPV6) : left);
   }
 
-  /** The size of the packets that must pass between the hosts for a network's sake. */
+  /** Returns the packet size that the path between the hosts must carry for a network. */
   public int needed(OverlayNetwork network) {
     int inside = ofContainers(network).orElse(0);
     if (inside == 0) {
@@ -73,18 +72,14 @@ public record PacketSizes(int hosts, boolean ipv6) {
     return !network.ingress() && !network.pools().stream().allMatch(IpamPool::ofIpv4);
   }
 
-  /** The size below which no option brings a network's packets. The tunnel splits its own. */
+  /** Returns the path MTU needed whatever the MTU option; 0 if encrypted, as tunnels fragment. */
   private int least(OverlayNetwork network) {
     return hasIpv6(network) && !network.isEncrypted() ? LEAST_FOR_IPV6 + overhead() : 0;
   }
 
-  /**
-   * Says how to make networks fit a path between the hosts.
-   *
-   * @param largest the size of the largest packet that passes it
-   */
+  /** Returns advice for the user on how to fit the networks to a measured path MTU. */
   public String remedy(Collection<OverlayNetwork> networks, int largest) {
-    // A device may take a few bytes more than its MTU says.
+    // An interface may pass a few bytes more than its MTU.
     int fitting = between() < NetworkMtu.USUAL ? Math.min(largest, between()) : largest;
     List<String> names =
         networks.stream()
@@ -109,12 +104,13 @@ public record PacketSizes(int hosts, boolean ipv6) {
                 ? "all networks"
                 : String.join(", ", names),
             NetworkMtu.OPTION,
-            hosts == 0
-                ? fitting - overhead()
-                : fitting); // In an earlier format, that of containers.
+            hosts == 0 ? fitting - overhead() : fitting); // Legacy option: the container MTU.
   }
 
-  /** Before format 4, the option was the MTU of the containers. Such networks stay as they are. */
+  /**
+   * Returns the MTU option of a network created before data format 4, when the option meant the
+   * containers' MTU. Empty for other networks.
+   */
   private static OptionalInt ofContainers(OverlayNetwork network) {
     String asked = network.options().getOrDefault(NetworkMtu.OPTION, "");
     return network.hostMtu() == 0 && !network.ingress() && asked.matches("[0-9]{3,5}")

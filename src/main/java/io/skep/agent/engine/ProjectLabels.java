@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives the containers and volumes of a Compose file the labels by which proxies and backup tools
- * find them. Compose itself takes a container for its own only if that also has the labels {@code
- * oneoff} and {@code config-hash}. These are left out, so that it leaves tasks alone.
+ * Adds Docker Compose's labels to the containers and volumes of a Compose file, because proxies and
+ * backup tools find them by those labels. The labels {@code oneoff} and {@code config-hash} are
+ * omitted, so that Compose itself does not treat tasks as its own containers.
  */
 public final class ProjectLabels {
   private ProjectLabels() {}

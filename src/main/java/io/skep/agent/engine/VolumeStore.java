@@ -10,16 +10,11 @@ import java.util.Optional;
 
 /** The volumes of an engine. All methods block, and throw {@link EngineException}. */
 public interface VolumeStore {
-  /** A volume that exists. */
   record Volume(String driver, Map<String, String> options, Map<String, String> labels) {}
 
-  /**
-   * Returns the path by which this process can read and write the folder of the local volumes. The
-   * files of each are in {@code NAME/_data} there.
-   */
+  /** Returns a writable path to the directory that has each local volume's {@code NAME/_data}. */
   Path folder();
 
-  /** Returns the volume with this name. */
   Optional<Volume> find(String name);
 
   /** Creates a local volume; does nothing if one has that name. */
@@ -31,10 +26,10 @@ public interface VolumeStore {
   /** Returns the containers that mount each of these volumes, running or not. */
   Map<String, List<VolumeSurvey.User>> users(List<String> names);
 
-  /** Returns the labels and the program of a container, by its name; empty if it is gone. */
+  /** Returns the labels and the program of the named container; empty if it is gone. */
   Optional<VolumeWriter> writer(String container);
 
-  /** Returns a program with the defaults of its image; unchanged if the engine lacks that. */
+  /** Fills in the image's default entrypoint and command, if the engine has the image. */
   default Program withDefaults(Program program) {
     return program;
   }

@@ -20,7 +20,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One look at the disk, and the removals that the {@link CleanupRule} chooses then. Blocks. */
+/**
+ * One run of the image cleanup: checks the disk usage and removes the images that the {@link
+ * CleanupRule} chooses. Only images in the ledger, the list of this node's own pulls and transfers,
+ * are candidates. Methods block.
+ */
 record CleanupRound(
     CleanupSettings settings,
     NodeImages images,
@@ -29,7 +33,7 @@ record CleanupRound(
     Supplier<DiskUse> disk) {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupRound.class);
 
-  /** Cleans a disk that is full. Returns why it is still full; empty if it is not. */
+  /** Removes images if the disk is full. Returns why it is still full; empty if it is not. */
   Optional<String> run(Instant now) throws InterruptedException {
     Set<String> inUse = updateLedger(now);
     try {
@@ -44,8 +48,8 @@ record CleanupRound(
   }
 
   /**
-   * Cleans the disk, however full it is, until this many bytes are available. Returns what to tell
-   * the user if the room still does not suffice.
+   * Removes images until {@code bytes} are available, regardless of the usage threshold. Returns
+   * the message to show if there is still not enough space.
    */
   String makeRoom(long bytes, Instant now) throws InterruptedException {
     Set<String> inUse = updateLedger(now);
@@ -60,7 +64,7 @@ record CleanupRound(
     }
   }
 
-  /** Enters new pinned images and the present uses. Returns the ids of the images in use. */
+  /** Records new pinned (registry-less) images and current uses; returns the image IDs in use. */
   private Set<String> updateLedger(Instant now) {
     Set<String> inUse = store.inUse();
     store.pinned().stream()
@@ -76,7 +80,7 @@ record CleanupRound(
         .map(use -> "The engine's disk is %d%% full, and %s.".formatted(use.percent(), why));
   }
 
-  /** Returns why the other images stay. */
+  /** Removes images as the rule demands, and returns a summary of why the others remain. */
   private String clean(Set<String> inUse, long room) throws IOException, InterruptedException {
     Map<String, String> parents = store.parents();
     List<Candidate> left = candidates(Set.copyOf(parents.values()), inUse);
@@ -130,7 +134,7 @@ record CleanupRound(
     return all;
   }
 
-  /** Returns false if a service, a task or a user has taken to the image since it was chosen. */
+  /** Removes an image; returns false if something has started to need it since it was chosen. */
   private boolean remove(Candidate chosen) throws IOException, InterruptedException {
     LocalImage image = chosen.image();
     images.gate().open(image);

@@ -9,18 +9,14 @@ import java.util.Optional;
 /**
  * The settings of {@code skep.image-cleanup}.
  *
- * @param keep how many distinct images of each service stay
- * @param path a directory on the disk with the images; empty to find it
+ * @param keep how many distinct images to retain for each service
+ * @param path a directory on the disk that holds the images; empty to detect it
  */
 public record CleanupSettings(
     boolean enabled, CleanupRule rule, int keep, Duration interval, Optional<Path> path) {
   private static final String SECTION = "skep.image-cleanup";
 
-  /**
-   * Reads them from the daemon's settings.
-   *
-   * @throws IllegalArgumentException with the value and what was expected
-   */
+  /** Reads the settings; throws {@link IllegalArgumentException} for an invalid value. */
   public static CleanupSettings of(Config all) {
     Config own = all.getConfig(SECTION);
     int high = count(own, "high-percent", 99, "");

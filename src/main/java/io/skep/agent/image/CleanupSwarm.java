@@ -7,19 +7,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** What the cleanup of images needs from the swarm. */
+/** The queries and reports that a node's image cleanup sends to the swarm. */
 public interface CleanupSwarm {
   /** Whether this node is in a swarm, and not locked. */
   boolean isMember();
 
   /**
-   * Returns the ids of those images that services need, as of a moment after this call began.
+   * Returns the IDs of the given images that services need, as of a time after this call began.
    *
-   * @param keep how many distinct images of each service count
-   * @throws IOException if no leader answers
+   * @param keep how many distinct images of each service count as needed
+   * @throws IOException if no leader responds
    */
   Set<String> needed(List<LocalImage> images, int keep) throws IOException, InterruptedException;
 
-  /** Runs a removal, and has it written to the log unless the engine refuses it. */
+  /** Runs the removal of an image, and records it in the swarm's log unless the engine refuses. */
   void record(PulledImage image, DiskUse disk, Runnable removal);
 }

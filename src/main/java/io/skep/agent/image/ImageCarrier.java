@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends an image from one engine to another. The sender offers its configuration and the list of
- * its layers, the receiver says which of these it lacks, and the sender writes those. The receiver
- * trusts nothing: the configuration must have the ID, and its engine checks the layers against it.
- * Nothing is kept in memory or on a disk on the way.
+ * Copies an image from one node's engine to another's. The sender offers the image config and the
+ * list of layers, the receiver replies which layers it is missing, and the sender streams those.
+ * The receiver trusts nothing: the config must hash to the image ID, and its engine verifies the
+ * layers against the config. Layers are not buffered in memory or on disk.
  */
 public final class ImageCarrier implements Carrier<ImageCargo> {
   private static final int LARGEST_CONFIG = 4 << 20;
@@ -36,27 +36,24 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private static final int MOST_LAYERS = 500;
   private static final long LARGEST_LAYER = 1L << 40;
 
-  /** How long an engine may take to begin, or to take more bytes. */
+  /** How long an engine may take to start, or to accept more bytes. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /**
-   * An engine that exports or unpacks says nothing meanwhile. It gets a second for this many bytes.
-   */
+  /** An engine is silent while it exports or unpacks, so timeouts grow with size at this rate. */
   private static final long SLOWEST = 1 << 20;
 
-  /** How long an export may take whose size is not known yet. */
+  /** The timeout for an export whose size is not yet known. */
   private static final Duration LONGEST_EXPORT = Duration.ofMinutes(10);
 
   private final Engine engine;
   private final NodeImages images;
 
   /**
-   * The images whose last transfer failed midway. Their files may have been misread, so they are
-   * exported.
+   * Images whose last transfer failed midway. They are next read through {@code docker save}, in
+   * case reading the store's files directly was the cause.
    */
   private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
 
-  /** Creates it for a node's engine. */
   public ImageCarrier(Engine engine, NodeImages images) {
     this.engine = engine;
     this.images = images;
@@ -102,7 +99,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
             return watched;
           });
       out.flush();
-      stall.suspend(); // The receiver watches its own engine.
+      stall.suspend(); // The receiver times out its own engine.
       in.readBoolean();
       doubtful.remove(image);
     } catch (IOException e) {
@@ -151,9 +148,9 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
             }
           });
     } catch (NoRoomException e) {
-      throw e; // The cleanup has run, and the message says so.
+      throw e; // The cleanup has already run, and the message says so.
     } catch (IOException e) {
-      // Layers can unpack to more than was expected. The room is for the next attempt.
+      // Layers can unpack to more than expected. Free space for the next attempt.
       throw DiskUse.isOutOfSpace(String.valueOf(e.getMessage()))
           ? new IOException(e.getMessage() + "; " + images.makeRoom(NodeImages.UNKNOWN_SIZE), e)
           : e;
@@ -162,8 +159,8 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   }
 
   /**
-   * Begins to load an image, after a cleanup if it lacks room. The cleanup may remove layers that
-   * the image shares, so it runs again whenever the image needs more room than before.
+   * Starts loading an image, running the image cleanup first if space is short. The cleanup may
+   * remove layers that the image shares, so it runs again whenever the required space has grown.
    */
   private ImageExchange.Load beginLoad(
       PinnedImage image, byte[] config, List<Layer> layers, Stall stall) throws IOException {
@@ -202,7 +199,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
       OutputStream out = load.layer(layer);
       for (long rest = layer.size(); rest > 0; ) {
         int length = (int) Math.min(rest, buffer.length);
-        stall.suspend(); // The sender watches its own engine.
+        stall.suspend(); // The sender times out its own engine.
         in.readFully(buffer, 0, length);
         stall.allow(PATIENCE);
         out.write(buffer, 0, length);

@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link CleanupRound} at an interval, after pulls, and when an image lacks room. Exists
- * only if it is switched on.
+ * Removes old images by running a {@link CleanupRound} periodically, after pulls, and when the disk
+ * is too full for a new image. Created only if the cleanup is enabled.
  */
 public final class ImageCleanup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCleanup.class);
 
-  /** Ends a round whose engine hangs, as tasks may wait for its removal. */
+  /** Aborts a round if the engine hangs, because tasks may be waiting for a removal to finish. */
   private static final Duration ROUND = Duration.ofMinutes(5);
 
   private static final Duration RECONNECT = Duration.ofSeconds(5);
@@ -43,7 +43,7 @@ public final class ImageCleanup implements AutoCloseable {
     Optional<String> run(CleanupRound round) throws InterruptedException;
   }
 
-  /** Starts it; the first round is after one interval. */
+  /** Starts the background threads; the first round runs after one interval. */
   public ImageCleanup(
       CleanupSettings settings,
       NodeImages images,
@@ -61,7 +61,7 @@ public final class ImageCleanup implements AutoCloseable {
     var _ = calls.free(this::rounds);
   }
 
-  /** Why the last round has left the disk full, or has failed; for {@code skep health}. */
+  /** Returns why the last round failed or left the disk full, for {@code skep health}. */
   public Optional<String> trouble() {
     return trouble;
   }
@@ -84,7 +84,7 @@ public final class ImageCleanup implements AutoCloseable {
     return inTurn(round -> Optional.of(round.makeRoom(bytes, clock.instant()))).orElseThrow();
   }
 
-  /** Runs a round after any that is under way. Returns its words, or why it could not be run. */
+  /** Runs a round after any running one. Returns its message, or why it could not be run. */
   private Optional<String> inTurn(RoundWork work) throws InterruptedException {
     try {
       return calls.run(ROUND, () -> onDisk(work)).get();
@@ -109,7 +109,7 @@ public final class ImageCleanup implements AutoCloseable {
     return work.run(new CleanupRound(settings, images, store, swarm, disk));
   }
 
-  /** Loading or tagging an image under its own name may leave no trace but an event. */
+  /** Stops tracking images that a user loads or tags, which may show only as an engine event. */
   private @Nullable Void watch() throws InterruptedException {
     while (!closed) {
       try {

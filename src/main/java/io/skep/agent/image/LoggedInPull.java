@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A pull that tries the {@link NodeLogins} in turn. */
+/**
+ * Pulls an image with the service's stored registry login, and if that is missing or rejected, with
+ * the node's own where {@link NodeLogins} allows it.
+ */
 public final class LoggedInPull {
   private LoggedInPull() {}
 
@@ -49,7 +52,7 @@ public final class LoggedInPull {
     }
   }
 
-  /** Returns the words with which the registry refuses the login, and throws other failures. */
+  /** Pulls, and returns the registry's message if it rejects the login. Throws other failures. */
   private static Optional<String> refusal(
       Engine engine, String image, String login, Runnable answered) {
     try {

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees how the agent pulls and uses images. It does so also while the cleanup is off, which can
- * then be switched on when a disk is full already. It has no thread. Thread-safe.
+ * Tracks the agent's image pulls and uses for the image cleanup. Tracks them even while the cleanup
+ * is off, so that it can be enabled when a disk is already full. Has no thread. Thread-safe.
  */
 public final class NodeImages {
   private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
 
-  /** For an image of unknown size, the cleanup removes all that it may. */
+  /** Requests space for an image of unknown size, so the cleanup removes all that it may. */
   static final long UNKNOWN_SIZE = Long.MAX_VALUE;
 
   private static final String CLEANUP_OFF =
@@ -35,12 +35,11 @@ public final class NodeImages {
   private volatile Runnable grown = () -> {};
   private volatile RoomMaker roomMaker = _ -> CLEANUP_OFF;
 
-  /** Removes images for {@link #makeRoom}. */
   interface RoomMaker {
     String makeRoom(long bytes) throws InterruptedException;
   }
 
-  /** Reads what the daemon with this data directory has pulled before. */
+  /** Loads the record of earlier pulls from the daemon's data directory. */
   public NodeImages(Optional<ImageStore> store, Path dataDir, InstantSource clock) {
     this.store = store;
     this.ledger = new PullLedger(dataDir.resolve("pulled-images.json"));
@@ -54,11 +53,10 @@ public final class NodeImages {
   }
 
   /**
-   * Runs a pull, and remembers the image if it is new. A pull that finds the disk full starts a
-   * cleanup.
+   * Runs a pull, and records the image if it is new. A pull that fills the disk starts a cleanup.
    *
-   * <p>A pull that has met a removal is repeated once, unless the image is there. The removal may
-   * have made room, or a new name may have turned out to mean the removed image.
+   * <p>A pull that overlapped with a removal is retried once, unless the image is present. The
+   * removal may have freed space, or the pulled name may have resolved to the removed image.
    */
   public void pull(String reference, Runnable pull) {
     gate.want(reference);
@@ -79,7 +77,7 @@ public final class NodeImages {
     attempt(store.get(), reference, pull);
   }
 
-  /** Like {@link #noted}, but cleans up after a full disk, and adds the outcome to the error. */
+  /** Pulls and records. If the disk is full, runs the cleanup and adds its outcome to the error. */
   private boolean attempt(ImageStore images, String reference, Runnable pull) {
     try {
       return noted(images, reference, pull);
@@ -90,7 +88,7 @@ public final class NodeImages {
     }
   }
 
-  /** Returns whether the image is there afterwards. */
+  /** Pulls and updates the ledger. Returns whether the image is present afterwards. */
   private boolean noted(ImageStore images, String reference, Runnable pull) {
     Optional<Set<String>> before = unlessRefused(() -> Optional.of(survey(images, reference)));
     pull.run();
@@ -107,7 +105,10 @@ public final class NodeImages {
     return after.isPresent();
   }
 
-  /** Returns the ids of all images, and forgets what the coming pull would wrongly explain. */
+  /**
+   * Returns the IDs of all images. Drops ledger entries for images that are gone, or that a user
+   * has changed, because the coming pull would hide that change.
+   */
   private Set<String> survey(ImageStore images, String reference) {
     List<PulledImage> known = ledger.all();
     Set<String> ids = images.parents().keySet();
@@ -121,7 +122,7 @@ public final class NodeImages {
     return ids;
   }
 
-  /** A proxy before the engine may forbid these routes, which must not stop a task. */
+  /** Returns empty if a proxy or the engine refuses the query, so that tasks still start. */
   private static <T> Optional<T> unlessRefused(Supplier<Optional<T>> question) {
     try {
       return question.get();
@@ -135,8 +136,8 @@ public final class NodeImages {
   }
 
   /**
-   * Has the cleanup, if it is on, remove images until this many bytes are available, and waits for
-   * it. Returns what to add to the error if the room still does not suffice.
+   * Has the cleanup, if enabled, remove images until {@code bytes} are available, and waits for it.
+   * Returns the text to append to the error if there is still not enough space.
    */
   String makeRoom(long bytes) {
     try {
@@ -151,7 +152,7 @@ public final class NodeImages {
     roomMaker = cleanup;
   }
 
-  /** Sets what runs when a pull has taken space. */
+  /** Sets the callback that runs after a pull has added an image. */
   void onGrowth(Runnable listener) {
     grown = listener;
   }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The images that this node has pulled, kept in a file. What is not in here is never removed, so a
- * lost entry costs only space. Thread-safe.
+ * A persistent list of the images that this node has pulled. The image cleanup removes only listed
+ * images, so a lost entry costs only disk space. Thread-safe.
  */
 final class PullLedger {
   private static final Logger LOG = LoggerFactory.getLogger(PullLedger.class);
@@ -55,7 +55,7 @@ final class PullLedger {
     return Optional.ofNullable(images.get(id));
   }
 
-  /** Notes a pull; an image that was there before counts only if it is known. */
+  /** Records a pull. An image that existed before the pull is recorded only if already listed. */
   synchronized void pulled(LocalImage image, String reference, boolean isNew, Instant now) {
     PulledImage known = images.get(image.id());
     if (known != null || isNew) {
@@ -68,7 +68,7 @@ final class PullLedger {
     }
   }
 
-  /** Notes a container that may be gone again before {@link #seenInUse} is next called. */
+  /** Records a use by a container, which may be gone before the next {@link #seenInUse}. */
   synchronized void used(String reference, Instant now) {
     String name = ImageName.familiar(reference);
     images.values().stream()
@@ -77,14 +77,14 @@ final class PullLedger {
         .ifPresent(newest -> images.put(newest.id(), newest.usedAt(now)));
   }
 
-  /** Notes the images of all containers. The times are saved only when that set changes. */
+  /** Records the images of all containers. The times are saved only when that set changes. */
   synchronized void seenInUse(Set<String> ids, Instant now) {
     ids.forEach(id -> images.computeIfPresent(id, (_, known) -> known.usedAt(now)));
     unsaved |= !ids.equals(inUse);
     inUse = Set.copyOf(ids);
   }
 
-  /** Forgets an image, unless the node has pulled it anew after this time. */
+  /** Drops an image's entry, unless the image was pulled after {@code asOf}. */
   synchronized void forget(String id, Instant asOf) {
     if (get(id).filter(known -> !known.pulled().isAfter(asOf)).isPresent()) {
       images.remove(id);
@@ -92,7 +92,7 @@ final class PullLedger {
     }
   }
 
-  /** Writes what has changed. If the disk is full, the next call tries again. */
+  /** Writes unsaved changes. If the disk is full, the next call tries again. */
   synchronized void save() {
     if (!unsaved) {
       return;

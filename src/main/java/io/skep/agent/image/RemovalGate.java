@@ -5,12 +5,12 @@ import io.skep.model.image.LocalImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the removal of an image apart from the tasks that start with it.
+ * Prevents a race between removing an image and starting a task that uses it.
  *
- * <p>A removal opens the gate, asks the leader, and then claims the image. A task that came before
- * the opening is known to the leader. One that comes before the claim makes the claim fail. One
- * that comes later waits for the removal, misses the image and pulls it. Thread-safe, for one
- * removal at a time.
+ * <p>A removal calls {@link #open}, asks the leader whether the image is needed, and then calls
+ * {@link #claim}. A task that arrived before the first step is known to the leader. A task that
+ * arrives before the claim makes the claim fail. A later task waits for the removal, and then pulls
+ * the image again. Thread-safe, for one removal at a time.
  */
 final class RemovalGate {
   private @Nullable LocalImage image;
@@ -23,7 +23,7 @@ final class RemovalGate {
     wanted = false;
   }
 
-  /** Returns whether the image may be removed, as no task has asked for it since the opening. */
+  /** Claims the image for removal; returns false if a task has requested it since {@link #open}. */
   synchronized boolean claim() {
     claimed = !wanted;
     claims += claimed ? 1 : 0;
@@ -36,7 +36,7 @@ final class RemovalGate {
     notifyAll();
   }
 
-  /** Announces that a task is about to rely on an image; waits if that is being removed. */
+  /** Announces that a task is about to use an image; waits if that image is being removed. */
   synchronized void want(String reference) {
     while (claimed && concerns(reference)) {
       pause();
@@ -44,7 +44,7 @@ final class RemovalGate {
     wanted |= concerns(reference);
   }
 
-  /** Waits for a removal that is under way, and returns how many there have been. */
+  /** Waits for any running removal, and returns the number of removals so far. */
   synchronized long settled() {
     long seen = claims;
     while (claimed && claims == seen) {

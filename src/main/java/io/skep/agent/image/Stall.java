@@ -4,7 +4,7 @@ import io.skep.agent.engine.EngineException;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Interrupts work that waits too long for an engine. For one use, by one thread. */
+/** Interrupts the thread that created it if that waits too long for the engine. Single-use. */
 final class Stall implements AutoCloseable {
   private static final long LOOK_MILLIS = 1000;
 
@@ -13,7 +13,6 @@ final class Stall implements AutoCloseable {
   private volatile long deadline;
   private volatile boolean stalled;
 
-  /** What is watched. */
   interface Work {
     void run() throws IOException;
   }
@@ -23,17 +22,17 @@ final class Stall implements AutoCloseable {
     watch = Thread.ofVirtual().name("image-stall").start(this::watch);
   }
 
-  /** Gives the next step this much time. */
+  /** Sets the deadline to {@code time} from now. */
   void allow(Duration time) {
     deadline = System.nanoTime() + time.toNanos();
   }
 
-  /** Lets the next step take any time, as it does not wait for the engine. */
+  /** Disables the deadline, for a step that does not wait for the engine. */
   void suspend() {
     allow(Duration.ofDays(365));
   }
 
-  /** Runs the work, and turns the engine's failures into words. */
+  /** Runs the work, and reports a timeout or an engine failure as an {@link IOException}. */
   void guard(Work work) throws IOException {
     try {
       work.run();

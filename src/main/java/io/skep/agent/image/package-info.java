@@ -1,4 +1,4 @@
-/** Remembers which images this node has pulled, and removes old ones from a full disk. */
+/** Tracks this node's image pulls, removes old images, and copies images between nodes. */
 @NullMarked
 package io.skep.agent.image;
 

@@ -1,8 +1,7 @@
 package io.skep.agent.memory;
 
-/** A call that an in-memory engine has received. */
+/** A call that an in-memory engine has received, with the container or image that it targets. */
 public record Call(Operation operation, String on) {
-  /** Kinds of calls to an engine. */
   public enum Operation {
     PULL,
     CREATE,

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records the calls that an engine has received, and holds the faults to inject into the next ones.
- */
+/** Records the calls to an in-memory engine, and queues the faults to inject into later calls. */
 final class CallLog {
   private static final int KEPT = 10_000;
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Delivers events to all watchers, each on its own thread. */
+/** Queues an in-memory engine's events for each watcher. An empty element disconnects it. */
 final class EventFeed {
   private final Set<LinkedBlockingQueue<Optional<EngineEvent>>> watchers =
       new CopyOnWriteArraySet<>();
@@ -17,7 +17,6 @@ final class EventFeed {
     watchers.forEach(queue -> queue.add(Optional.of(event)));
   }
 
-  /** Disconnects all watchers. */
   void end() {
     watchers.forEach(queue -> queue.add(Optional.empty()));
   }

@@ -48,7 +48,6 @@ public final class InMemoryEngine implements Engine {
   private boolean away;
   private long made;
 
-  /** Creates an engine without images. */
   public InMemoryEngine(InstantSource clock) {
     this.clock = clock;
   }
@@ -59,12 +58,12 @@ public final class InMemoryEngine implements Engine {
     return this;
   }
 
-  /** Gives it volumes that can move, with their files in this folder. */
+  /** Enables volumes, whose files are stored in the given directory. */
   public InMemoryEngine withVolumes(Path folder) {
     return withVolumes(new MemoryVolumes(folder, this));
   }
 
-  /** Gives it a store of volumes, in which its containers create those that they mount. */
+  /** Enables volumes with the given store; containers create their writable volumes in it. */
   public synchronized InMemoryEngine withVolumes(VolumeStore store) {
     volumes = store;
     return this;
@@ -102,7 +101,7 @@ public final class InMemoryEngine implements Engine {
     log.failNext(operation, fault);
   }
 
-  /** Makes the engine unreachable; its containers keep running or are killed. */
+  /** Makes the engine unreachable, and optionally kills its running containers. */
   public synchronized void goAway(boolean killing) {
     away = true;
     if (killing) {
@@ -113,12 +112,11 @@ public final class InMemoryEngine implements Engine {
     feed.end();
   }
 
-  /** Makes the engine reachable again. */
   public synchronized void comeBack() {
     away = false;
   }
 
-  /** Applies everything that is due by the clock. */
+  /** Applies the health changes and exits that are due at the clock's current time. */
   public synchronized void tick() {
     for (MemoryContainer container : containers.values()) {
       container.tick(clock.instant()).forEach(action -> tell(container, action));
@@ -130,12 +128,11 @@ public final class InMemoryEngine implements Engine {
     find(name).ifPresent(container -> end(container, exitCode));
   }
 
-  /** Refuses to stop or kill a container with this error; null lets it be stopped again. */
+  /** Makes stopping or killing a container fail with this error; null allows both again. */
   public synchronized void refuseToStop(String name, @Nullable String error) {
     stuck.compute(name, (_, _) -> error);
   }
 
-  /** Sets the health of a container. */
   public synchronized void health(String name, Health health) {
     find(name)
         .ifPresent(
@@ -150,12 +147,12 @@ public final class InMemoryEngine implements Engine {
     find(name).ifPresent(container -> container.write(stderr, line));
   }
 
-  /** The last 10,000 calls, in order. */
+  /** Returns the last 10,000 calls, in order. */
   public synchronized List<Call> calls() {
     return log.calls();
   }
 
-  /** All containers, running or not. */
+  /** Returns all containers, running or not. */
   public synchronized List<ContainerView> containers() {
     return containers.values().stream().map(MemoryContainer::view).toList();
   }
@@ -335,7 +332,7 @@ public final class InMemoryEngine implements Engine {
     return call(Operation.REMOVE, "networks", () -> networks.keep(wanted, containers.values()));
   }
 
-  /** Ids of the swarm's networks that currently exist on this engine. */
+  /** Returns the IDs of the swarm's networks that exist on this engine. */
   public synchronized Set<String> networks() {
     return networks.ids();
   }

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A container of an in-memory engine. Not thread-safe; the engine synchronizes access. */
 final class MemoryContainer {
-  /** A line of output. */
   record Line(boolean stderr, byte[] data) {
-    /** The line with empty log driver attributes in front. */
+    /** Returns the line as {@code docker logs --details} shows it, with no attributes. */
     byte[] detailed() {
       byte[] detailed = new byte[data.length + 1];
       detailed[0] = ' ';
@@ -35,7 +34,7 @@ final class MemoryContainer {
     }
   }
 
-  /** Above the kernel's limit, so that the agent takes no process of the host for the container. */
+  /** Above the kernel's maximum PID, so that the agent never finds a host process by it. */
   private static final long PID = 5_000_000;
 
   final String id;
@@ -81,13 +80,13 @@ final class MemoryContainer {
     exitCode = code;
   }
 
-  /** Stops the container with its engine. */
+  /** Ends the container as an engine shutdown would. */
   void interrupt(long code) {
     end(code);
     ending = Ending.of(Ending.Kind.ENGINE_STOPPED);
   }
 
-  /** Applies what is due by now, and returns Docker's names of the resulting events. */
+  /** Applies a due health change or exit, and returns Docker's names of the resulting events. */
   List<String> tick(Instant now) {
     List<String> events = new ArrayList<>();
     if (phase != Phase.RUNNING) {
@@ -144,7 +143,7 @@ final class MemoryContainer {
             .collect(Collectors.toSet()));
   }
 
-  /** Returns it as a user of a volume, if it mounts that. */
+  /** Describes this container as a user of the volume; empty if it does not mount the volume. */
   Optional<VolumeSurvey.User> user(String volume) {
     String task = labels().getOrDefault(TaskLabels.TASK_ID, "");
     boolean writes = summary().writableVolumes().contains(volume);

@@ -6,10 +6,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
-/**
- * The networks that an in-memory engine has created for tasks. Not thread-safe; the engine
- * synchronizes access.
- */
+/** The networks that an in-memory engine has created for tasks. Guarded by the engine's lock. */
 final class MemoryNetworks {
   private final Set<String> ids = new HashSet<>();
 
@@ -17,10 +14,7 @@ final class MemoryNetworks {
     wanted.forEach(each -> ids.add(each.id()));
   }
 
-  /**
-   * Removes all networks that are neither wanted nor in use; returns whether only wanted ones are
-   * left.
-   */
+  /** Removes the unneeded networks that are not in use; returns whether all unneeded are gone. */
   boolean keep(Set<String> wanted, Collection<MemoryContainer> containers) {
     ids.removeIf(id -> !wanted.contains(id) && containers.stream().noneMatch(it -> isIn(it, id)));
     return wanted.containsAll(ids);

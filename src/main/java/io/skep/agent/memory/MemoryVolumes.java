@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The volumes of an in-memory engine, whose files are in a folder. */
+/** The volumes of an in-memory engine. Their files are stored in a real directory. */
 final class MemoryVolumes implements VolumeStore {
   private final Path folder;
   private final InMemoryEngine engine;

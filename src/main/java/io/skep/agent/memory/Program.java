@@ -4,12 +4,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The behaviour of the containers of an image.
+ * Scripts how the containers of an image behave in an {@link InMemoryEngine}.
  *
- * @param runs how long it runs before it ends by itself; null for ever
- * @param exitCode exit code when it ends by itself
- * @param stopCode exit code when it is asked to stop
- * @param healthAfter time until the first result of its health check; null if it has none
+ * @param runs how long a container runs before it exits on its own; null for forever
+ * @param exitCode the exit code when it exits on its own
+ * @param stopCode the exit code when it is stopped
+ * @param healthAfter the time until the first result of its health check; null if it has none
  * @param healthy the result of its health check
  * @param startError the engine's error message if it cannot be started; null if it can
  */
@@ -20,12 +20,11 @@ public record Program(
     @Nullable Duration healthAfter,
     boolean healthy,
     @Nullable String startError) {
-  /** Runs until it is stopped. */
   public static Program forever() {
     return new Program(null, 0, 137, null, true, null);
   }
 
-  /** Ends by itself after this time. */
+  /** Exits on its own after this time. */
   public static Program ends(Duration after, long exitCode) {
     return new Program(after, exitCode, 137, null, true, null);
   }

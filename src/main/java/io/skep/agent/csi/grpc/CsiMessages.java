@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The parts that several requests of CSI 1.x have in common. */
+/** Builds and parses the shared parts of CSI 1.x messages. Field numbers are from csi.proto. */
 final class CsiMessages {
   private static final int SINGLE_NODE_WRITER = 1;
   private static final int SINGLE_NODE_READER = 2;
@@ -19,7 +19,7 @@ final class CsiMessages {
 
   private CsiMessages() {}
 
-  /** Returns a {@code VolumeCapability}. */
+  /** Builds a {@code VolumeCapability}. */
   static Message capability(AccessMode mode) {
     AccessMode.MountVolume mount = mode.mountVolume();
     Message type = Message.EMPTY.and(1, Message.EMPTY);
@@ -43,7 +43,6 @@ final class CsiMessages {
     return mode.allows(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
   }
 
-  /** Returns a {@code CreateVolumeRequest}. */
   static Message creation(VolumeSpec spec, Map<String, String> secrets) {
     ClusterVolumeSpec.CapacityRange size = spec.clusterVolumeSpec().capacityRange();
     ClusterVolumeSpec.Requirements places = spec.clusterVolumeSpec().accessibilityRequirements();
@@ -53,7 +52,7 @@ final class CsiMessages {
             .and(3, capability(spec.mode()))
             .and(4, spec.driverOpts())
             .and(5, secrets);
-    // CSI forbids both parts to be there and empty, as Docker's client sends them.
+    // Docker's client sends both fields even when they are empty, which CSI forbids.
     if (size != null && (size.requiredBytes() > 0 || size.limitBytes() > 0)) {
       request =
           request.and(2, Message.EMPTY.and(1, size.requiredBytes()).and(2, size.limitBytes()));
@@ -77,7 +76,7 @@ final class CsiMessages {
     return new Topology(message.map(1));
   }
 
-  /** Returns the kinds in the answer to any of the three questions for capabilities. */
+  /** Returns the capability types in the response to any of the three GetCapabilities calls. */
   static Set<Long> kinds(Message answer) {
     return answer.parts(1).stream()
         .flatMap(capability -> capability.part(1).stream())

@@ -23,10 +23,10 @@ import java.net.UnixDomainSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A gRPC channel to the unix socket of a driver, for a few calls. */
+/** A short-lived gRPC channel to a CSI driver's unix socket. All calls share one deadline. */
 final class DriverChannel implements AutoCloseable {
 
-  /** With the JDK's own sockets, no native library has to be unpacked. */
+  /** Uses the JDK's NIO sockets, so that no native library has to be unpacked. */
   private static final EventLoopGroup LOOP =
       new MultiThreadIoEventLoopGroup(
           1, Thread.ofPlatform().daemon().name("skep-csi").factory(), NioIoHandler.newFactory());
@@ -75,7 +75,7 @@ final class DriverChannel implements AutoCloseable {
     return call(method, request, Status.Code.OK);
   }
 
-  /** The same, where one error is as good as an empty answer. */
+  /** Calls a method, and treats the status {@code ignoredCode} as an empty response. */
   Message call(String method, Message request, Status.Code harmless) {
     MethodDescriptor<ByteString, ByteString> descriptor =
         MethodDescriptor.newBuilder(BYTES, BYTES)

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A CSI driver behind a unix socket. It is asked each time what it can do, as that may change. */
+/**
+ * A gRPC client for a CSI driver on a unix socket. Capabilities are queried for each operation,
+ * because they may change. The constants and field numbers are from csi.proto.
+ */
 public final class GrpcDriver implements VolumeDriver {
   private static final long HAS_CONTROLLER = 1;
   private static final long CREATES = 1;
@@ -31,7 +34,7 @@ public final class GrpcDriver implements VolumeDriver {
     this.channel = new DriverChannel(place, deadline);
   }
 
-  /** Connects with the first call; see {@link io.skep.agent.csi.VolumeDrivers#open}. */
+  /** Returns a client that connects on its first call. The deadline applies to all calls. */
   public static VolumeDriver at(DriverPlace place, long deadline) {
     return new GrpcDriver(place, deadline);
   }
@@ -60,7 +63,7 @@ public final class GrpcDriver implements VolumeDriver {
     probe();
     Message info = channel.call("Node/NodeGetInfo", EMPTY);
     if (info.text(1).isEmpty()) {
-      // A detachment without the node's id would be one from all nodes.
+      // The ID is required, because unpublishing without a node ID detaches from all nodes.
       throw new DriverException("driver " + place.name() + " gives this node no id");
     }
     return new CsiInfo(
@@ -77,7 +80,8 @@ public final class GrpcDriver implements VolumeDriver {
   public Created create(VolumeSpec spec, Map<String, String> secrets) {
     Set<Long> can = controller();
     if (!can.contains(CREATES)) {
-      // The storage exists already. Swarm drops the options, which are all that could describe it.
+      // The storage is pre-provisioned. Unlike Swarm, pass the options on as the volume context,
+      // because nothing else can describe the storage.
       return new Created(
           new VolumeInfo(0, spec.driverOpts(), spec.name(), List.of()), can.contains(ATTACHES));
     }

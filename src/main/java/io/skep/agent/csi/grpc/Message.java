@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A protobuf message by the numbers of its fields. Skep needs too few of CSI for generated code.
+ * An immutable protobuf message whose fields are accessed by number. Skep uses too little of CSI to
+ * justify generated code. As in proto3, zero and empty strings are not written, and the last value
+ * of a scalar field wins.
  */
 record Message(UnknownFieldSet fields) {
   static final Message EMPTY = new Message(UnknownFieldSet.getDefaultInstance());

@@ -12,11 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The paths at which a driver mounts one volume.
- *
- * @param apart whether the target is the second one, for readers
- */
+/** The paths at which a CSI driver mounts a volume, or its separate read-only mount. */
 record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
   private static final Logger LOG = LoggerFactory.getLogger(MountFolders.class);
 
@@ -32,7 +28,7 @@ record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
     return volume.value() + (apart ? "-ro" : "");
   }
 
-  /** Makes the folders that CSI expects of its caller, and returns where the volume will be. */
+  /** Creates the directories that CSI requires of its caller; returns the future mount. */
   VolumeDriver.Mounted prepare(boolean stages) {
     if (place.sharesPaths()) {
       make(place.published());
@@ -55,7 +51,7 @@ record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
     }
   }
 
-  /** Removes the folder for staging, unless anything is in it or mounted on it. */
+  /** Removes the staging directory, unless it has entries or is a mount point. */
   void clear() {
     try {
       if (place.sharesPaths()) {
@@ -66,7 +62,7 @@ record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
     }
   }
 
-  /** Identifies a process of a driver, as each one makes the socket anew. */
+  /** Returns a value that changes when the driver restarts, because it recreates its socket. */
   private static String life(Path socket) {
     try {
       BasicFileAttributes file = Files.readAttributes(socket, BasicFileAttributes.class);
@@ -76,7 +72,10 @@ record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
     }
   }
 
-  /** A plugin's mounts end when it is disabled or the engine stops, and leave an empty folder. */
+  /**
+   * A mount counts as intact only while the same driver process runs, because a plugin's mounts
+   * vanish, leaving an empty directory, when it is disabled or the engine stops.
+   */
   private record Published(Path file, Path socket, String born) implements VolumeDriver.Mounted {
     @Override
     public String path() {

@@ -1,6 +1,4 @@
-/**
- * Calls CSI drivers with gRPC. Nothing else uses that library, so it is loaded only for a driver.
- */
+/** Calls CSI drivers over gRPC. No other package uses gRPC, so it is loaded only on demand. */
 @NullMarked
 package io.skep.agent.csi.grpc;
 

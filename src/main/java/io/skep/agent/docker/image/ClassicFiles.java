@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Reads an image from the files of the classic store with overlay2, where {@code docker save} would
- * first write all of it to the disk. The engine has kept what it needs to put each layer's archive
- * together again, byte for byte: a list of its headers, and of the files between them.
+ * Reads an image directly from the files of Docker's classic overlay2 store, because {@code docker
+ * save} would first write a full copy to disk. Each layer's archive is rebuilt byte for byte from
+ * its tar-split file, which lists the tar headers and the files between them.
  */
 final class ClassicFiles implements Source {
   private final byte[] config;
@@ -34,15 +34,11 @@ final class ClassicFiles implements Source {
   private record Stored(Path list, Path files) {}
 
   private interface Parts {
-    /** Takes headers, or else a file with a name and a size. */
+    /** Receives one tar-split entry: either raw header bytes, or a file's name and size. */
     void add(byte[] headers, String file, long size) throws IOException;
   }
 
-  /**
-   * Opens an image.
-   *
-   * @param sizes those of layers that were opened before, as finding one means reading its list
-   */
+  /** Opens an image. Layer sizes are cached, as computing one reads the whole tar-split file. */
   ClassicFiles(Path root, String id, Map<String, Long> sizes) throws IOException {
     config = Documents.read(root.resolve("image/overlay2/imagedb/content/sha256"), id);
     String chain = "";
@@ -114,7 +110,7 @@ final class ClassicFiles implements Source {
     }
   }
 
-  /** An image chooses its names and links, which must not lead to the files of the host. */
+  /** Resolves a file name, rejecting names and symlinks that lead out of the layer's directory. */
   private static Path within(Path files, String name) throws IOException {
     try {
       Path file = Path.of(files.toString(), name).toRealPath();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads an image from containerd's blobs, where {@code docker save} would read all its layers. */
+/** Reads an image directly from containerd's blobs, as {@code docker save} reads every layer. */
 final class ContainerdFiles implements Source {
   private static final int DEEPEST = 3;
 
@@ -26,7 +26,7 @@ final class ContainerdFiles implements Source {
     this.layers = layers;
   }
 
-  /** Opens an image that the engine has inspected. Of several platforms, that is the one shown. */
+  /** Opens an inspected image. For a multi-platform image, opens the inspected platform. */
   static ContainerdFiles open(Path blobs, JsonNode inspected) throws IOException {
     return find(blobs, inspected.path("Id").asText(), inspected, DEEPEST)
         .orElseThrow(() -> new IOException("containerd has no manifest of the image"));
@@ -63,7 +63,7 @@ final class ContainerdFiles implements Source {
         : Optional.empty();
   }
 
-  /** Whether a configuration is that of the platform which an inspection shows. */
+  /** Whether an image config belongs to the platform that the inspection shows. */
   static boolean isOf(byte[] config, JsonNode inspected) throws IOException {
     return Documents.layersOf(config).equals(Documents.texts(inspected.at("/RootFS/Layers")))
         && Documents.JSON
@@ -77,7 +77,7 @@ final class ContainerdFiles implements Source {
     return Files.exists(blobs.resolve(Documents.hex(descriptor.path("digest").asText())));
   }
 
-  /** Whether the image lists platforms that are not here, which only a pull leaves. */
+  /** Whether the image's index lists platforms that are not stored here, which implies a pull. */
   static boolean isPartial(Path blobs, String id) throws IOException {
     for (JsonNode each : Documents.JSON.readTree(Documents.read(blobs, id)).path("manifests")) {
       if (!has(blobs, each)) {
@@ -87,7 +87,7 @@ final class ContainerdFiles implements Source {
     return false;
   }
 
-  /** Returns the lowest layers, up to the first one of which only the unpacked files are here. */
+  /** Returns the layers from the bottom up to, but excluding, the first whose blob is missing. */
   List<Layer> storedLayers() {
     return layers.stream()
         .takeWhile(it -> Files.exists(blobs.resolve(it.digest().replaceFirst("^sha256:", ""))))

@@ -32,9 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the images of a Docker Engine, with its classic store or that of containerd. The
- * engine's files are only read, and only if they can be seen; else its API does all the work.
- * Thread-safe.
+ * Exports and imports the images of a Docker Engine, with the classic or containerd image store.
+ * Reads the store's files directly if they are visible, and otherwise uses the API.
+ *
+ * <p>A {@link PinnedImage} comes from no registry; it is identified by its config digest and stored
+ * under a special tag. A {@link BuildTag} names a build that may not be deployed yet. Thread-safe.
  */
 public final class DockerExchange implements ImageExchange {
   private static final Logger LOG = LoggerFactory.getLogger(DockerExchange.class);
@@ -49,18 +51,9 @@ public final class DockerExchange implements ImageExchange {
   private final Map<String, JsonNode> inspections = remembered();
   private volatile @Nullable Store store;
 
-  /**
-   * How an engine keeps its images.
-   *
-   * @param directory empty if the daemon cannot see it
-   */
+  /** The engine's image store. The directory is empty if the daemon cannot see it. */
   record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
 
-  /**
-   * Creates it.
-   *
-   * @param local whether the engine runs on the daemon's host
-   */
   public DockerExchange(ImageRoutes engine, boolean local) {
     this.engine = engine;
     this.local = local;
@@ -76,7 +69,7 @@ public final class DockerExchange implements ImageExchange {
         });
   }
 
-  /** Must be called when the engine may have restarted, perhaps with another store. */
+  /** Drops the cached store. Must be called when the engine may have restarted. */
   public void forgetStore() {
     store = null;
   }
@@ -99,7 +92,7 @@ public final class DockerExchange implements ImageExchange {
     return engine.find("/images/" + name + "/json");
   }
 
-  /** A name that the engine cannot read must not keep it from answering for the others. */
+  /** Inspects an image. An invalid name yields empty, so that it does not fail a whole query. */
   private Optional<JsonNode> inspectIfValid(String name) {
     try {
       return inspect(name);
@@ -111,7 +104,6 @@ public final class DockerExchange implements ImageExchange {
     }
   }
 
-  /** Returns the digest of an inspected image's configuration. */
   private String idOf(JsonNode image) {
     String own = image.path("Id").asText();
     String known = store().containerd() ? configs.get(own) : own;
@@ -153,8 +145,9 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /**
-   * Returns when an image last got a tag. The engine has one time for all its tags, and that of a
-   * {@link BuildTag} does not count, as such a build may never be released.
+   * Returns when the image was last tagged, in epoch milliseconds. The engine keeps one time for
+   * all tags. If that time may stem from a {@link BuildTag}, other names get 0, because such a
+   * build may never be deployed.
    */
   private long lastChosen(String name, JsonNode image) {
     String id = image.path("Id").asText();
@@ -177,7 +170,7 @@ public final class DockerExchange implements ImageExchange {
     }
   }
 
-  /** With containerd every image has a digest, also one that was built. */
+  /** Whether the image came from a registry. With containerd, built images have digests too. */
   private boolean isPulled(JsonNode image) {
     Optional<Path> blobs = store().directory().map(ImageDirectory::blobs);
     try {
@@ -193,15 +186,14 @@ public final class DockerExchange implements ImageExchange {
     return inspect(image.tag()).filter(found -> idOf(found).equals(image.id()));
   }
 
-  /** Whether the engine has the image under its own tag. */
+  /** Whether the engine has the image under its pinned tag. */
   public boolean isKept(PinnedImage image) {
     return kept(image).isPresent();
   }
 
   /**
-   * See {@link Engine#runnable}. An image that is only here as a pinned one, or as a build that is
-   * not released, cannot be run by its ID, a digest or such a tag, as nobody has checked the right
-   * to use it then.
+   * Implements {@link Engine#runnable}. An image that has only pinned or build tags cannot be run
+   * by its ID, a digest or such a tag, because that would bypass the access check on its name.
    */
   public String runnable(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
@@ -213,7 +205,10 @@ public final class DockerExchange implements ImageExchange {
     return name;
   }
 
-  /** The classic store knows a digest only from a registry; that of containerd gives all one. */
+  /**
+   * Whether the reference resolves to an image with only pinned or build tags. Digests are checked
+   * only with containerd, because the classic store has them only for pulled images.
+   */
   private boolean isPrivate(String reference) {
     boolean mayBe =
         reference.contains("@")
@@ -230,7 +225,7 @@ public final class DockerExchange implements ImageExchange {
     return PinnedImage.isTag(tag) || BuildTag.matches(tag);
   }
 
-  /** The ID alone does not do, as the right to an image goes by its name. */
+  /** Pins the image if the engine has it by name. The ID is not enough, as access goes by name. */
   @Override
   public boolean keep(PinnedImage image) {
     if (isKept(image)) {
@@ -256,7 +251,7 @@ public final class DockerExchange implements ImageExchange {
     return named.isPresent();
   }
 
-  /** A prune removes all but one tag of an image in use; its containers still have the name. */
+  /** Whether a container was created from the pinned tag, which a prune may since have removed. */
   private boolean hasContainerOf(PinnedImage image) {
     return engine
         .list(
@@ -305,7 +300,7 @@ public final class DockerExchange implements ImageExchange {
     return new IncomingImage(this, engine, image, config, offered).begin();
   }
 
-  /** Returns as much of an image's inspection as tells its layers; empty if it is gone. */
+  /** Returns the part of an image's inspection that identifies its layers; empty if it is gone. */
   Optional<JsonNode> layersOf(String id) {
     return Optional.ofNullable(
         inspections.computeIfAbsent(
@@ -316,13 +311,13 @@ public final class DockerExchange implements ImageExchange {
                     .orElse(null)));
   }
 
-  /** Gives an image its tag that the engine has loaded under this ID of its own. */
+  /** Gives the pinned tag to an image that the engine has loaded under the engine ID {@code id}. */
   void loaded(String id, PinnedImage image) {
     configs.put(id, image.id());
     tag(id, image);
   }
 
-  /** Containerd keeps an image whose layers it could not unpack. */
+  /** Removes what a failed load left, because containerd keeps an image it could not unpack. */
   void discard(String id) {
     if (store().containerd() && inspect(id).filter(it -> tags(it).isEmpty()).isPresent()) {
       engine.remove(id);

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The configurations and manifests of images. */
+/** Reads and hashes the JSON documents of OCI images: configs and manifests. */
 final class Documents {
   static final ObjectMapper JSON = PlainJson.MAPPER;
   static final String PLAIN_LAYER = "application/vnd.oci.image.layer.v1.tar";
@@ -24,7 +24,7 @@ final class Documents {
     return "sha256:" + HexFormat.of().formatHex(Sha256.of(bytes));
   }
 
-  /** Returns the name of the file for a digest; throws if it is none. */
+  /** Returns the hex part of a SHA-256 digest, which is its blob's file name; throws if invalid. */
   static String hex(String digest) throws IOException {
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new IOException("digest: " + PlainText.quoted(digest) + " (expected: a SHA-256)");
@@ -32,7 +32,7 @@ final class Documents {
     return digest.substring("sha256:".length());
   }
 
-  /** Reads the document with this digest from a directory. */
+  /** Reads the document with this digest from a directory, and verifies the digest. */
   static byte[] read(Path directory, String digest) throws IOException {
     try (InputStream in = Files.newInputStream(directory.resolve(hex(digest)))) {
       byte[] bytes = in.readNBytes(LARGEST);
@@ -43,7 +43,7 @@ final class Documents {
     }
   }
 
-  /** Returns the digests of the layers in a configuration, as they are without compression. */
+  /** Returns the digests of the uncompressed layers that an image config lists. */
   static List<String> layersOf(byte[] config) throws IOException {
     return texts(JSON.readTree(config).at("/rootfs/diff_ids"));
   }

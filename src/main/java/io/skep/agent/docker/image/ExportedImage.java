@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * Reads an image through {@code docker save}, which works with any store and on any host. The
- * archive has its table of contents at the end, so it is fetched twice rather than kept on a disk.
+ * archive's manifest comes last, so the archive is fetched twice instead of buffered on disk.
  */
 final class ExportedImage implements Source {
   private static final int MOST_DOCUMENTS = 16 << 20;
@@ -38,6 +38,7 @@ final class ExportedImage implements Source {
     int[] room = {MOST_DOCUMENTS};
     read(
         (entry, in) -> {
+          // Keep JSON files completely, and only the 4-byte magic number of other files.
           byte[] start = in.readNBytes((int) Math.min(entry.size(), 1));
           if (start.length == 1
               && (start[0] == '{' || start[0] == '[')

@@ -20,12 +20,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One call of {@code docker load}, with an archive that is written as its layers come. The engine
- * accepts one without the layers that it has. The archive names no tag, so a sender cannot replace
- * other images.
+ * One {@code docker load} call, whose archive is streamed as the layers arrive. The archive omits
+ * the layers that the engine already has. It names no tag, so a sender cannot replace other images.
  *
- * <p>It has a connection of its own, as an engine that fails stops reading, and only its answer
- * says why.
+ * <p>The call uses its own socket, because an engine that fails stops reading the request, and the
+ * reason must then be read from the response.
  */
 final class ImageLoad implements ImageExchange.Load {
   private static final int LONGEST_ANSWER = 64 * 1024;
@@ -38,21 +37,12 @@ final class ImageLoad implements ImageExchange.Load {
   private final Loaded loaded;
   private int padding;
 
-  /** Is told what the engine has said at the end. */
   interface Loaded {
-    /**
-     * Gives the image its tag, or removes what is left of it.
-     *
-     * @param error empty if the engine has taken the image
-     */
+    /** Tags the image if {@code error} is empty, and otherwise removes what the load left. */
     void ended(String error) throws IOException;
   }
 
-  /**
-   * Begins the call.
-   *
-   * @param documents the files of the archive besides the layers
-   */
+  /** Starts the request. {@code documents} are the archive's non-layer files, by path. */
   ImageLoad(
       SocketChannel engine,
       String path,
@@ -84,7 +74,7 @@ final class ImageLoad implements ImageExchange.Load {
             .getBytes(UTF_8));
   }
 
-  /** Returns the documents for the classic store. */
+  /** Returns the archive's metadata files for the classic store. */
   static Map<String, byte[]> classic(byte[] config, List<Layer> layers) throws IOException {
     ArrayNode manifest = Documents.JSON.createArrayNode();
     ArrayNode files =
@@ -112,7 +102,7 @@ final class ImageLoad implements ImageExchange.Load {
     return bytes(manifest);
   }
 
-  /** Returns the documents for containerd's store. */
+  /** Returns the archive's metadata files for containerd's store. */
   static Map<String, byte[]> containerd(byte[] config, byte[] manifest) throws IOException {
     ObjectNode index = Documents.JSON.createObjectNode().put("schemaVersion", 2);
     describe(index.putArray("manifests").addObject(), MANIFEST, manifest);
@@ -177,7 +167,7 @@ final class ImageLoad implements ImageExchange.Load {
         read = engine.read(answer);
       }
     } catch (SocketException reset) {
-      // An engine that has left a part of the archive unread ends its answer like this.
+      // The engine resets the connection after its response if it left part of the archive unread.
       if (answer.position() == 0) {
         throw reset;
       }
@@ -185,7 +175,7 @@ final class ImageLoad implements ImageExchange.Load {
     return new String(answer.array(), 0, answer.position(), UTF_8);
   }
 
-  /** Reads an answer. With containerd, a layer that cannot be unpacked is only a line of output. */
+  /** Returns the error in a response, or "". Containerd reports unpack errors as plain output. */
   static String error(String answer) throws IOException {
     String[] parts = answer.split("\r\n\r\n", 2);
     String body = parts.length == 2 ? parts[1].strip() : "";
@@ -212,7 +202,7 @@ final class ImageLoad implements ImageExchange.Load {
     engine.close();
   }
 
-  /** Turns a broken connection into the engine's reason. */
+  /** Replaces a write error with the error message from the engine's response. */
   private final class ToEngine extends FilterOutputStream {
     ToEngine(OutputStream socket) {
       super(socket);

@@ -6,15 +6,15 @@ import java.io.InputStream;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
-/** The calls to an engine that {@link DockerExchange} needs. They block. */
+/** The Docker Engine API calls that {@link DockerExchange} needs. They block. */
 public interface ImageRoutes {
-  /** Gets an object that may not exist. */
+  /** Gets an object; empty if it does not exist. */
   Optional<JsonNode> find(String path);
 
   /** Lists images or containers. */
   JsonNode list(String path, String filters);
 
-  /** Opens a response; the caller closes it. */
+  /** Opens a response body; the caller closes it. */
   InputStream get(String path);
 
   void tag(String id, String repository, String tag);
@@ -22,9 +22,9 @@ public interface ImageRoutes {
   /** Removes an image without force. */
   void remove(String id);
 
-  /** Opens a connection for a request of the caller's own. */
+  /** Opens a raw connection, on which the caller writes its own HTTP request. */
   SocketChannel connect() throws IOException;
 
-  /** Returns the path of a route with the API's version. */
+  /** Prefixes a path with the API version. */
   String versioned(String path);
 }

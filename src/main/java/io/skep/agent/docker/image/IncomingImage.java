@@ -19,9 +19,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Decides whether an engine can take an image, and which of its layers it needs. */
+/**
+ * Prepares to load an image from another node: checks its ID, its platform and the free disk space,
+ * and finds out which layers the engine is missing.
+ */
 final class IncomingImage {
-  /** Of how many images the layers are compared with those of a new one. */
+  /** How many local images are searched for layers that the new image shares. */
   private static final int MOST_COMPARED = 40;
 
   private final DockerExchange images;
@@ -74,7 +77,7 @@ final class IncomingImage {
     return new ImageLoad(engine.connect(), path, missing, documents, error -> ended(id, error));
   }
 
-  /** An engine first stores the layers, and then unpacks them. */
+  /** Requires twice the size to be free, because the engine stores layers and then unpacks them. */
   private void requireRoom(long size) throws IOException {
     File disk = target.directory().map(Path::toFile).orElse(null);
     if (disk != null && disk.getTotalSpace() > 0 && disk.getFreeSpace() / 2 < size) {
@@ -86,8 +89,8 @@ final class IncomingImage {
   }
 
   /**
-   * Returns how many of the lowest layers the engine has. Containerd may have them with another
-   * compression, so its own take their places in the list.
+   * Returns how many of the bottom layers the engine already has. Containerd may store them with
+   * another compression, so its descriptors replace the offered ones in {@link #layers}.
    */
   private int present() {
     List<JsonNode> others =

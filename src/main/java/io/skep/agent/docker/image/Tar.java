@@ -11,7 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Reads and writes as much of the tar format as the archives of images use. */
+/**
+ * Reads and writes the subset of the tar format that image archives use. Header fields by offset: 0
+ * name, 100 mode, 124 size, 148 checksum, 156 type flag, 157 link name, 257 magic.
+ */
 final class Tar {
   private static final int BLOCK = 512;
   private static final int LONGEST_EXTENSION = 64 * 1024;
@@ -19,16 +22,11 @@ final class Tar {
 
   private Tar() {}
 
-  /**
-   * A member of an archive.
-   *
-   * @param link where a symbolic link leads; empty for others
-   */
+  /** A member of an archive. The link target is empty unless the member is a symbolic link. */
   record Entry(String name, long size, String link) {}
 
-  /** Reads the content of a member, or leaves it. */
   interface Visitor {
-    /** Returns how many bytes it has read. */
+    /** Reads any prefix of a member's content, and returns the number of bytes read. */
     long visit(Entry entry, InputStream content) throws IOException;
   }
 
@@ -76,7 +74,7 @@ final class Tar {
     return new String(head, from, length, UTF_8);
   }
 
-  /** Returns what precedes a file. Sizes from 8 GiB have GNU's binary form. */
+  /** Returns the header block of a file. Sizes of 8 GiB or more use GNU's binary encoding. */
   static byte[] header(String name, long size) {
     ByteBuffer head = ByteBuffer.allocate(BLOCK);
     head.put(0, name.getBytes(UTF_8)).put(100, "0000644".getBytes(UTF_8));
@@ -90,17 +88,16 @@ final class Tar {
     return head.put(148, "%06o\0".formatted(sum).getBytes(UTF_8)).array();
   }
 
-  /** Returns how many zeros follow a file. */
+  /** Returns the number of zero bytes that pad a file to a full block. */
   static int padding(long size) {
     return Math.floorMod(-size, BLOCK);
   }
 
-  /** Returns what ends an archive. */
   static byte[] end() {
     return new byte[2 * BLOCK];
   }
 
-  /** Copies exactly so many bytes. */
+  /** Copies exactly {@code size} bytes. */
   static void copy(InputStream in, OutputStream out, long size, byte[] buffer) throws IOException {
     for (long left = size; left > 0; ) {
       int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));

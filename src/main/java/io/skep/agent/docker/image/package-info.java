@@ -1,4 +1,4 @@
-/** Takes images out of a Docker Engine and puts them in, with either of its image stores. */
+/** Exports and imports a Docker Engine's images, with the classic or containerd image store. */
 @NullMarked
 package io.skep.agent.docker.image;
 
