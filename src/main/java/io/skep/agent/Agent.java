@@ -42,22 +42,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker side of a session with the managers. It runs one {@link TaskController} for each task
- * of this node, reports task states until the managers have stored them, and sends heartbeats. On
- * {@link Dispatched} it registers with the dispatcher; while no manager answers, its tasks keep
- * running. Assignments of an older term, or out of order, are ignored.
+ * The actor that runs a node's tasks for the leader. It has one {@link TaskController} per task,
+ * reports task states until the managers have stored them, and sends heartbeats. On {@link
+ * Dispatched} it registers with the dispatcher, the leader's side of the session. While no manager
+ * responds, the tasks keep running. Assignments that are out of order or of an older Raft term are
+ * ignored.
  */
 public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-  /**
-   * The node leaves the swarm: stop and remove all of its tasks, then notify the managers and stop.
-   */
+  /** The node leaves the swarm: stop and remove its tasks, notify the managers, then stop. */
   public record Leave(ActorRef<Done> replyTo) implements AgentMessage {}
 
-  /**
-   * The daemon stops for a restart: notify the managers, so that they keep its tasks, then stop.
-   */
+  /** The daemon stops for a restart: notify the managers, so that they keep its tasks. */
   public record Stop(ActorRef<Done> replyTo) implements AgentMessage {}
 
   private enum Sample implements AgentMessage {
@@ -66,10 +63,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private static final String UNREADABLE = "cannot read a stored task, its file was renamed: {}";
 
-  /**
-   * Interval at which all assignments are requested again, in case a message was lost; a multiple
-   * of {@link AgentSettings#describe}.
-   */
+  /** Assignments are requested again every this many describe intervals, in case one was lost. */
   private static final int REFRESH = 6;
 
   private final NodeId node;
@@ -134,6 +128,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             migration);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
+    // Random, so that batch numbers differ from those before a restart of the daemon.
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
     this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
   }
@@ -143,8 +138,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    *
    * @param networks is not closed by the agent
    * @param api null if the engine cannot mount files of this host
-   * @param moves null if no volume can move to or from this agent
+   * @param moves null if no local volume can be moved to or from this node
    * @param folder where the agent stores its tasks, used by nothing else; created if missing
+   * @param migration where {@code skep migrate} keeps its data for a rollback to Docker Swarm
    */
   public static Behavior<AgentMessage> create(
       NodeId node,
@@ -269,10 +265,11 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     conditions.leaderChecked(fence.condition());
     managers.connect(dispatcher);
     networks.session(false);
-    conditions.checkHost(); // The last session may have ended with the host's address.
+    conditions.checkHost(); // The last session may have ended because the host's address changed.
     return this;
   }
 
+  /** Rescales the periodic timers to the leader's pace, which is slower in a large swarm. */
   private Behavior<AgentMessage> onPaced(Frame.Pace pace) {
     return Behaviors.withTimers(
         timers -> {
@@ -449,15 +446,15 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         });
   }
 
-  /** In a large swarm, heartbeats are too rare for a sick node to wait for the next one. */
+  /** Reports problems immediately, because the next heartbeat may be far off in a large swarm. */
   private Behavior<AgentMessage> onHostChecked(AgentEvent.HostChecked message) {
     conditions.hostChecked(message.conditions());
     return conditions.all().isEmpty() ? this : onTick(Tick.HEARTBEAT);
   }
 
   /**
-   * A node whose engine stays away counts as down, so that its volumes and slots can move, but not
-   * while one of its containers still serves.
+   * Whether to send heartbeats. A node whose engine stays unreachable stops them and counts as
+   * down, so that its volumes and tasks can move, but not while one of its containers still runs.
    */
   private boolean isAlive() {
     return !conditions.isPastEngineGrace() || processes.hasRunningContainer();

@@ -15,58 +15,48 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages that an agent receives from its own components. */
 sealed interface AgentEvent extends AgentMessage {
-  /** A task has reached a state, which is already in the store. */
+  /** A task's new state is stored locally. The report of a transient state may be delayed. */
   record TaskReported(TaskReport report, boolean passing) implements AgentEvent {}
 
-  /** A dropped task and its container have been removed. */
+  /** A task that the managers deleted has been removed from the node, with its container. */
   record TaskGone(TaskId task) implements AgentEvent {}
 
-  /** A task's controller has stopped. */
   record ControllerDied(TaskId task, ActorRef<TaskMessage> controller) implements AgentEvent {}
 
-  /**
-   * The stored state of a task whose controller failed; empty if the store does not have the task.
-   */
+  /** The stored state of a task whose controller failed; empty if it is not in the store. */
   record Reloaded(TaskId task, Optional<StoredTask> stored) implements AgentEvent {}
 
-  /** The store was read at startup. */
   record Loaded(TaskStore.Contents contents) implements AgentEvent {}
 
-  /** The store could not be read at startup. */
   record Unloadable(Throwable why) implements AgentEvent {}
 
-  /** The leader's term was written to the store; {@code why} is set if writing failed. */
+  /** The write of the leader's Raft term has finished; {@code error} is set if it failed. */
   record TermKept(long term, @Nullable Throwable why) implements AgentEvent {}
 
-  /** The kernel's network settings are in line with what the managers said. */
+  /** The network state that the leader sent has been applied to the kernel. */
   record NetworksInLine(ContainerNetworks.InLine state) implements AgentEvent {}
 
-  /** The dispatcher has terminated. */
+  /** The actor that stands for the session with the leader has terminated. */
   record DispatcherGone(ActorRef<DispatcherMessage> dispatcher) implements AgentEvent {}
 
-  /** The node's description has changed. */
   record Described(NodeDescription description) implements AgentEvent {}
 
   /** The engine became reachable or unreachable. Containers may have changed in between. */
   record EngineSeen(boolean there) implements AgentEvent {}
 
-  /**
-   * The engine has stopped answering, or answers again.
-   *
-   * @param age how long ago it stopped
-   */
+  /** The engine stopped responding {@code age} ago, or has recovered if the condition is empty. */
   record EngineCondition(Optional<NodeCondition> condition, Duration age) implements AgentEvent {}
 
-  /** The host was checked, and has these conditions. */
+  /** The periodic check of the host has found these problems, such as a full disk. */
   record HostChecked(List<NodeCondition> conditions) implements AgentEvent {}
 
-  /** Something happened to the task's container; {@code word} tells the controller what to do. */
+  /** Something happened to the task's container; {@code signal} is passed to its controller. */
   record Happened(TaskId task, TaskMessage.Word word) implements AgentEvent {}
 
   /** All containers on the engine that belong to tasks of this node. */
   record Listed(List<ContainerSummary> containers) implements AgentEvent {}
 
-  /** The networks of this node's tasks have been removed, as the last step of leaving the swarm. */
+  /** The last step of leaving the swarm is done: volumes are unmounted and networks removed. */
   enum Alone implements AgentEvent {
     ALONE
   }

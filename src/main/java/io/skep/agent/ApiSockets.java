@@ -6,23 +6,23 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The daemon's API, as far as an agent needs it to give tasks sockets of their own. */
+/** Lets the agent serve the daemon's API on Unix sockets, each mounted into one task. */
 public interface ApiSockets {
-  /** Returns the sockets that this host has now. */
+  /** Returns the current paths of the engine's and the daemon's sockets on this host. */
   HostSockets host();
 
-  /** Blocks until the API answers, so that its own sockets can be mounted. */
+  /** Blocks until the API is being served, so that the daemon's own sockets can be mounted. */
   void awaitServing() throws InterruptedException;
 
   /**
-   * Serves the API at a path, to clients that all count as this task. Does nothing if it is served
-   * there already.
+   * Serves the API at a path, and treats all clients there as the given task. Does nothing if the
+   * path is served already.
    *
-   * @param role limits their rights; null for all rights
+   * @param role the role that limits the clients' permissions; null for all permissions
    */
   void open(Path socket, Principal task, @Nullable String role) throws IOException;
 
-  /** Puts these sockets in place of their predecessors in running containers, in the background. */
+  /** Mounts reopened sockets over the stale ones in running containers, in the background. */
   void remount(Set<Path> sockets);
 
   /** Stops serving at a path; does nothing if it is not served. */

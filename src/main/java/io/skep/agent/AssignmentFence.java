@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases assignments only after the term of their leader has been written to disk, and rejects
- * those of older terms. So a deposed leader is not obeyed even after this node has restarted. If
- * the disk refuses the term, the assignments are released all the same, and the store writes it
- * later. It also rejects those of a leader that has lost events; see {@link ObeyedLog}. Not
- * thread-safe; used by the agent's actor only.
+ * Fences off outdated leaders. Task assignments are released only after their leader's Raft term
+ * has been written to disk, and those of older terms are rejected. So a deposed leader is not
+ * obeyed even after this node restarts. If the write fails, the assignments are still released, and
+ * the store retries it. Assignments from a leader that has lost events are rejected too; see {@link
+ * ObeyedLog}. Not thread-safe; used by the agent's actor only.
  */
 final class AssignmentFence {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentFence.class);
@@ -36,7 +36,7 @@ final class AssignmentFence {
   private final List<Assignments> held = new ArrayList<>();
   private final List<NetworkUpdate> heldNetworks = new ArrayList<>();
 
-  /** The highest term that was accepted. It counts at once, also while it is being written. */
+  /** The highest accepted term. It applies immediately, even while it is still being written. */
   private long term;
 
   private long writtenTerm;
@@ -53,7 +53,6 @@ final class AssignmentFence {
     this.store = store;
   }
 
-  /** Sets what was read from the store. */
   void begin(TaskStore.Contents contents) {
     term = contents.term();
     writtenTerm = term;
@@ -61,12 +60,12 @@ final class AssignmentFence {
     stored = obeyed;
   }
 
-  /** The condition of a node that refuses the orders of its present leader. */
+  /** Returns the condition to report while this node rejects its leader; otherwise empty. */
   Optional<NodeCondition> condition() {
     return obeyed.isLost() || hasOlderLeader ? Optional.of(LEADER_BEHIND) : Optional.empty();
   }
 
-  /** Stores how far the log went, if that has changed. An older value only protects less. */
+  /** Stores the leader's log position if it has changed. A stale value only weakens the check. */
   void keepPosition() {
     if (!obeyed.equals(stored)) {
       ObeyedLog now = obeyed;
@@ -80,7 +79,7 @@ final class AssignmentFence {
     }
   }
 
-  /** Takes new assignments, and returns those that may be carried out now. */
+  /** Receives assignments, and returns those that may be applied now. */
   List<Assignments> take(Assignments order) {
     if (order.term() < term) {
       hasOlderLeader = opensSession;
@@ -104,15 +103,15 @@ final class AssignmentFence {
     return afterItsTerm(order);
   }
 
-  /** Takes an update of the networks; see {@link #releaseNetworks}. */
+  /** Queues a network update until {@link #releaseNetworks}. */
   void take(NetworkUpdate update) {
     heldNetworks.add(update);
   }
 
   /**
-   * Returns the updates of the networks that may be applied now. They have no term, so they wait
-   * for the first assignments of their session. Those of a leader that is not obeyed are dropped,
-   * as they would cut off the containers that it does not know.
+   * Returns the network updates that may be applied now. They carry no term, so they wait for the
+   * first assignments of their session. Updates from a rejected leader are dropped, because they
+   * would disconnect the containers that this leader does not know.
    */
   List<NetworkUpdate> releaseNetworks() {
     boolean isRefused = hasOlderLeader || (obeyed.isLost() && !opensSession);
@@ -149,7 +148,7 @@ final class AssignmentFence {
     }
   }
 
-  /** Handles the end of writing a term, and returns the assignments that waited for it. */
+  /** Handles the completed write of a term, and returns the assignments that waited for it. */
   List<Assignments> kept(AgentEvent.TermKept message) {
     writing = false;
     writtenTerm = message.term();
@@ -158,7 +157,7 @@ final class AssignmentFence {
     return all.stream().flatMap(order -> afterItsTerm(order).stream()).toList();
   }
 
-  /** Discards waiting assignments, as another dispatcher takes over. */
+  /** Starts a new session with a leader, and discards the waiting assignments. */
   void reset() {
     opensSession = true;
     hasOlderLeader = false;

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Lets tasks wait for images that are pinned by their IDs, and answers the leader's questions about
- * images. A node asks for nothing: the leader sees the task, and has the image sent. Thread-safe.
+ * Lets tasks wait for pinned images, which are in no registry and are copied between nodes, and
+ * answers the leader's queries about images. The node never requests an image: the leader sees the
+ * waiting task and has the image sent. Thread-safe.
  */
 final class AwaitedImages {
   private static final int LONGEST_ERROR = 1000;
@@ -32,9 +33,9 @@ final class AwaitedImages {
     this.limit = limit;
   }
 
-  /** Completes when the image is here, or with the reason why it does not come. */
+  /** Completes with empty when the image is on this node, or with the reason why it cannot come. */
   CompletableFuture<Optional<String>> await(PinnedImage image) {
-    // First, so that an image which arrives during the look is not missed.
+    // Register first, so that an image that arrives during the check is not missed.
     CompletableFuture<Optional<String>> arrival =
         awaited.computeIfAbsent(image, _ -> new CompletableFuture<>());
     return answer(new AgentQuestion.KeepImage(image, "")).thenCompose(_ -> arrival);

@@ -13,21 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks what has ended a container. If the engine cannot tell, the exit code decides alone, because
- * the task must not go on counting as running.
+ * Asks the engine why a container exited, for example because a user stopped it. If the engine
+ * cannot tell, callers go by the exit code alone, because the task must not stay in RUNNING.
  */
 record ContainerEnds(Engine engine) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerEnds.class);
 
-  /** After a reboot the engine is slow, and exit code 0 alone would complete a task for good. */
+  /**
+   * Long, because the engine is slow after a reboot, and a timeout would let exit code 0 mark a
+   * stopped task as complete.
+   */
   private static final Duration DEADLINE = EngineMonitor.HANGS_AFTER;
 
   /**
-   * Returns what has ended the container; empty if its program ended by itself, or if that is not
-   * known.
+   * Returns why the container exited; empty if its program exited on its own, or if unknown.
    *
-   * @throws EngineException if the engine is away. It may have stopped the container, and can tell
-   *     when it is back
+   * @throws EngineException if the engine is unreachable. It may have stopped the container, and
+   *     can tell once it is back
    */
   Optional<Ending> of(String container) {
     FutureTask<Optional<Ending>> question = new FutureTask<>(() -> engine.ending(container));

@@ -14,153 +14,135 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Connects this node's containers to each other and to the world, over networks that span the
- * swarm. Thread-safe.
+ * Sets up overlay networks and published ports in this node's kernel, as the managers specify. A
+ * "plain container" is one that belongs to no task. Thread-safe.
  */
 public interface ContainerNetworks extends AutoCloseable {
-  /** The {@link #trouble} of a node that has found another daemon on its host. */
+  /** The {@link #trouble} of a node that has found another Skep daemon on its host. */
   String OTHER_DAEMON = "another Skep daemon carries the networks of this host";
 
   /**
-   * The kernel is in line with what the managers have said.
+   * Confirms that the managers' network state has been applied to the kernel.
    *
-   * @param version that of a {@link NetworkUpdate}
-   * @param repairs what somebody else had changed and was corrected, in words
+   * @param version the version of the applied {@link NetworkUpdate}
+   * @param repairs descriptions of the settings that another program changed and Skep restored
    */
   record InLine(long version, List<String> repairs) {
-    /** Copies the list. */
     public InLine {
       repairs = List.copyOf(repairs);
     }
   }
 
-  /** Sets who is told when the kernel is in line with a new version, and of repairs. */
+  /** Sets the listener that is notified of each applied version and of repairs. */
   void listen(Consumer<InLine> listener);
 
   /**
-   * Tells the managers of containers that belong to no task. It gets the container's key and the
-   * network's id, must not block, and is asked again until they know.
+   * Reports plain containers to the managers. The methods get the container's key and the network's
+   * ID, must not block, and are called repeatedly until the managers have the change.
    */
   interface PlainContainers {
-    /** The container is gone, so its address is free. */
+    /** The container was removed, so its address is free. */
     void removed(String container, String network);
 
-    /** The container has started, stopped or got another name. */
+    /** The container was started, stopped or renamed. */
     void changed(String container, String network, ObservedContainer observed);
   }
 
-  /** Sets who tells the managers of plain containers. */
   void reportTo(PlainContainers managers);
 
-  /**
-   * Takes the processes of this node's tasks, by task, so that the host can tell others which of
-   * them still run. May block.
-   */
+  /** Sets the tasks' processes by task ID, for answering other nodes' probes. May block. */
   default void watch(Map<String, ContainerProcesses.Seen> processes) {}
 
-  /** Says whether a leader sends news at present. Without one, the node asks the other hosts. */
+  /** Sets whether a leader is connected. Without one, the node probes the tasks of other hosts. */
   default void session(boolean open) {}
 
-  /** Takes news from the managers, in the order in which they were sent. */
+  /** Applies an update from the managers. Updates must arrive in the order they were sent. */
   void update(NetworkUpdate update);
 
   /**
-   * Waits until the managers have told this node its networks, and it has set them up for a task
-   * that is about to start.
+   * Waits until the managers have sent this node's networks, and these are set up for a task that
+   * is about to start.
    *
-   * @throws io.skep.agent.engine.EngineException (unavailable) if this takes too long
+   * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
    */
   default void prepare() {
     settle();
   }
 
   /**
-   * Waits until the containers that run now can reach all others. Called before a container starts
-   * and again after it.
+   * Waits until the running containers can reach all others. Called before a container starts and
+   * again afterwards.
    *
-   * @throws io.skep.agent.engine.EngineException (unavailable) if this takes too long
+   * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
    */
   void settle();
 
   /**
-   * Waits in the same way for a plain container that has just got an address. The answer with the
-   * address may overtake the managers' news of its network.
+   * Like {@link #settle()}, for a plain container that was just given an address. The response with
+   * the address may arrive before the managers' update about its network.
    */
   void settle(OverlayAttachment attachment);
 
-  /**
-   * Prepares any container of the engine for its start, so that its first questions for names get
-   * the right answers.
-   */
+  /** Prepares for the start of any container, so that its first DNS queries resolve correctly. */
   void beforeStart(String container);
 
   /**
-   * Waits until a container has answered the requests that it has received, but not longer than the
-   * limit. Called before it is stopped, when it gets no new connections any more.
+   * Waits until a container has answered its pending requests, up to the timeout. Called before the
+   * container is stopped, when it no longer gets new connections.
    *
-   * <p>While other tasks of its service take connections, it also waits until clients have asked
-   * for names again: some open connections to an address a little longer than it is answered.
-   * Without such tasks it waits for a moment at most, as the service is down in the meantime.
+   * <p>If other tasks of its service accept connections, this also waits until clients have
+   * repeated their DNS queries, because some keep connecting to an address that DNS no longer
+   * returns. Otherwise it waits only briefly, because the service is down in the meantime.
    *
-   * @param task the id of its task
-   * @param pid its first process
+   * @param task the ID of the container's task
+   * @param pid the container's main process
    */
   void drain(String task, long pid, Duration limit);
 
   /**
-   * Waits until the clients of a task that was reported as unhealthy have turned to the others of
-   * its service, if there are any, but not longer than the limit.
+   * Waits, up to the timeout, until the clients of a task that was reported as unhealthy have
+   * switched to the other tasks of its service, if there are any.
    */
   void withdraw(String task, Duration limit);
 
-  /** Answers a manager that looks for faults; may take some seconds. */
+  /** Answers a manager's diagnostic query; may take a few seconds. */
   AgentAnswer answer(AgentQuestion question) throws InterruptedException;
 
-  /** Why this node cannot do any of this, in words; empty if it can. */
+  /** Returns why this node cannot provide swarm networks at all; empty if it can. */
   Optional<String> trouble();
 
-  /** Why the last attempt to apply the networks has failed; empty if it has not. */
+  /** Returns why the last attempt to apply the networks failed; empty if it succeeded. */
   default Optional<String> failure() {
     return Optional.empty();
   }
 
-  /** On which ways to other nodes packets are lost; empty if on none. */
+  /** Returns the conditions that report packet loss to other nodes; empty if there is none. */
   default List<NodeCondition> packetLoss() {
     return List.of();
   }
 
-  /** Why this node can carry other networks, but not this one, in words; empty if it can. */
+  /** Returns why this node cannot provide this particular network; empty if it can. */
   Optional<String> obstacle(OverlayNetwork network);
 
-  /**
-   * This node's public key for WireGuard, in base64; empty if it cannot take part in encrypted
-   * networks.
-   */
+  /** Returns the node's base64 WireGuard public key; empty if it cannot join encrypted networks. */
   Optional<String> tunnelKey();
 
-  /**
-   * The MTU of the device by which this host sends from an address; empty if it is the usual one or
-   * larger.
-   */
+  /** Returns the MTU of the device that has this address; empty if it is standard or larger. */
   default Optional<Integer> mtuAt(String address) {
     return Optional.empty();
   }
 
-  /** How many settings that somebody else had changed were corrected since the start. */
+  /** Returns how many settings were restored since startup after another program changed them. */
   long repairs();
 
-  /** Removes everything from the kernel, as the node leaves the swarm. */
+  /** Removes everything from the kernel, because the node leaves the swarm. */
   void leave();
 
-  /** Stops; containers stay connected as they are. */
+  /** Stops managing the networks; containers stay connected as they are. */
   @Override
   void close();
 
-  /**
-   * Networks on a node that cannot carry them.
-   *
-   * @param trouble why it cannot, in words; empty if nobody has to know
-   */
+  /** Returns a no-op implementation, which reports the reason to users unless that is empty. */
   static ContainerNetworks none(String trouble) {
     return new NoContainerNetworks(trouble);
   }

@@ -16,30 +16,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells from the host's processes, without the engine, whether containers still run. It judges only
- * a container whose process it has seen, as the engine may be on another host or see other process
- * ids. Not thread-safe.
+ * Tells from {@code /proc}, without the Docker Engine, whether containers still run. It only judges
+ * containers whose process it has once seen, because the engine may be on another host or in
+ * another PID namespace. Not thread-safe.
  */
 public final class ContainerProcesses {
-  /** How often all processes are searched for containers that somebody may have started again. */
+  /** How often all processes are scanned for ended containers that may have been started again. */
   private static final long SEARCH = Duration.ofSeconds(3).toNanos();
 
-  /** The place of the start time in {@code /proc/PID/stat}, counted from the field of the state. */
+  /** The index of the start time in {@code /proc/PID/stat}, counted from the state field. */
   private static final int START_TIME = 19;
 
-  /**
-   * A process of a container.
-   *
-   * @param pid 0 if the container has ended
-   * @param started its start time in the kernel's ticks, as process ids are used again
-   */
+  /** A container's process; PID 0 if it has ended. The start time tells reused PIDs apart. */
   public record Seen(String container, long pid, long started) {
-    /** Whether the container had a process at the last look. */
+    /** Whether the container had a process at the last check. */
     public boolean runs() {
       return pid != 0;
     }
 
-    /** Returns the same container without a process. */
     Seen ended() {
       return new Seen(container, 0, 0);
     }
@@ -48,17 +42,15 @@ public final class ContainerProcesses {
   private final Path proc;
   private long searched = System.nanoTime() - SEARCH;
 
-  /** Looks at the processes of this host. */
   public ContainerProcesses() {
     this(Path.of("/proc"));
   }
 
-  /** Looks at the processes in a directory like {@code /proc}. */
   public ContainerProcesses(Path proc) {
     this.proc = proc;
   }
 
-  /** Returns this process if it belongs to the container. */
+  /** Returns the process with this PID if it is in the container's cgroup. */
   public Optional<Seen> find(String container, long pid) {
     try {
       return container.isEmpty() || !read(pid, "cgroup").contains(container)
@@ -70,8 +62,9 @@ public final class ContainerProcesses {
   }
 
   /**
-   * Looks at containers again. One has ended only if no process is in its control group: after
-   * {@code docker restart} it runs with another. If the processes cannot be read, nothing changes.
+   * Returns the current processes of the given containers. A container has ended only if its cgroup
+   * has no process, because after {@code docker restart} it runs with a new one. Returns the map
+   * unchanged if {@code /proc} cannot be read.
    */
   public <K> Map<K, Seen> refresh(Map<K, Seen> before) {
     long now = System.nanoTime();
@@ -130,7 +123,7 @@ public final class ContainerProcesses {
     return pids;
   }
 
-  /** The name of the program comes first, in parentheses, and may contain anything. */
+  /** Parses after the last ')', because the program name before it may contain any character. */
   private long started(long pid) throws IOException {
     String stat = read(pid, "stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);

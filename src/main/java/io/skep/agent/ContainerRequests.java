@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Turns tasks into the settings of their containers. Blocks. */
+/** Builds the request with which the engine creates a task's container. Blocks. */
 record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets) {
-  /** Expands the templates, and provides the socket and the files that the container mounts. */
+  /** Expands the spec's templates, and creates the API socket, secrets and configs to mount. */
   ContainerRequest of(AssignedTask task) {
     ContainerSpec expanded =
         new KeptImage(engine, task).applied(TaskTemplates.spec(task, TaskWork.spec(task)));
@@ -34,8 +34,9 @@ record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets)
   }
 
   /**
-   * Refuses a mount of an image that a task could not run. A pinned image that the spec names
-   * without a template passes, as the managers have checked the right to it.
+   * Throws if the task mounts an image that it would not be allowed to run. A pinned image (one
+   * that is copied between nodes) passes if the spec names it without a template, because the
+   * managers have then checked the permission.
    */
   private void requireMountable(ContainerSpec asked, @Nullable List<Mount> mounts) {
     List<Mount> literal = Objects.requireNonNullElse(asked.mounts(), List.of());

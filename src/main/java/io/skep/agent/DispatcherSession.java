@@ -14,8 +14,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent's side of its session with a dispatcher: registers the node, checks the order of
- * assignments, and resends reports until they are stored. Not thread-safe; used by one actor only.
+ * The agent's side of its session with the leader's dispatcher: registers the node, checks the
+ * order of assignments, and resends task reports until they are stored. Not thread-safe; used by
+ * one actor only.
  */
 final class DispatcherSession {
   private final NodeId node;
@@ -29,29 +30,20 @@ final class DispatcherSession {
   private boolean leaving;
   private List<TaskId> lacking = List.of();
 
-  /**
-   * Creates a session that sends at most {@code most} reports at once, in batches numbered from
-   * {@code before + 1}.
-   */
+  /** Creates a session whose report batches are numbered from {@code lastBatch + 1}. */
   DispatcherSession(NodeId node, ActorRef<AgentMessage> self, int most, long before) {
     this.node = node;
     this.self = self;
     this.reports = new ReportQueue(most, before);
   }
 
-  /**
-   * Loads what the previous run of the daemon left: unsent reports, and tasks whose secrets and
-   * configs must be sent again.
-   */
+  /** Restores the unsent reports, and the tasks whose secrets and configs must be sent again. */
   void begin(TaskStore.Contents contents) {
     contents.tasks().forEach(stored -> stored.unreported().forEach(this::report));
     lacking = contents.lacking();
   }
 
-  /**
-   * Switches to another dispatcher, or to none. A new dispatcher numbers its assignments from the
-   * start.
-   */
+  /** Switches to another dispatcher, or to none. Each one numbers its assignments afresh. */
   void connect(@Nullable ActorRef<DispatcherMessage> to) {
     dispatcher = to;
     registered = false;
@@ -72,7 +64,7 @@ final class DispatcherSession {
     }
   }
 
-  /** Leaves the swarm; all tasks of the node have been removed. */
+  /** Completes leaving the swarm, after all tasks of the node have been removed. */
   void left() {
     ActorRef<DispatcherMessage> to = dispatcher;
     if (to != null) {
@@ -122,7 +114,7 @@ final class DispatcherSession {
     }
   }
 
-  /** Whether to carry out these assignments: not if they are outdated or the node is leaving. */
+  /** Records the assignments' term and number; returns false if outdated or the node is leaving. */
   boolean accepts(Assignments order) {
     boolean outOfTurn =
         order.term() < term
@@ -145,7 +137,7 @@ final class DispatcherSession {
     return !leaving;
   }
 
-  /** Tells the managers that this node's networks are as they said. */
+  /** Tells the managers that their network state has been applied on this node. */
   void inLine(ContainerNetworks.InLine state) {
     ActorRef<DispatcherMessage> to = dispatcher;
     if (to != null) {
@@ -154,12 +146,12 @@ final class DispatcherSession {
   }
 
   /**
-   * Sends a heartbeat with the time of this node's clock and its conditions. A node that is not
-   * registered, or is to count as down, sends only the conditions.
+   * Sends a heartbeat with this node's clock and conditions (problems such as a full disk). A node
+   * that is not registered, or should count as down, sends only the conditions.
    */
   void heartbeat(Instant at, List<NodeCondition> conditions, boolean isAlive) {
     ActorRef<DispatcherMessage> to = dispatcher;
-    // If a node that refuses its orders counted as down, its tasks would run a second time.
+    // A node that rejects its leader must not count as down, or its tasks would run twice.
     boolean refusesOrders =
         conditions.stream().anyMatch(each -> NodeCondition.Type.LEADER_BEHIND.is(each.type()));
     if (to != null && (registered || refusesOrders) && isAlive) {
@@ -174,12 +166,11 @@ final class DispatcherSession {
     release();
   }
 
-  /** Keeps a passing report until the next other one, or until {@link #release}. */
+  /** Queues a report without sending it, until the next {@link #report} or {@link #release}. */
   void hold(TaskReport report) {
     reports.hold(report);
   }
 
-  /** Sends the reports that were held back. */
   void release() {
     reports.release();
     if (!reports.isUnderWay()) {
@@ -196,14 +187,14 @@ final class DispatcherSession {
     return done;
   }
 
-  /** Asks for all assignments again, in case a message was lost. */
+  /** Requests all assignments again, in case a message was lost. */
   void refresh() {
     if (!leaving) {
       register();
     }
   }
 
-  /** Sends again whatever has not been answered: the reports, or the registration. */
+  /** Resends whatever has not been acknowledged: the reports, or the registration. */
   void repeat() {
     if (registered) {
       send();

@@ -5,22 +5,22 @@ import io.skep.protocol.DriverSupply;
 import io.skep.protocol.Payload;
 import java.util.Optional;
 
-/** What an assignment says of the values that secret drivers supply. */
+/** Reads from a task's assignment the state of the secrets that secret driver plugins supply. */
 final class DriverValues {
   private DriverValues() {}
 
-  /** Whether the leader is still asking for them. */
+  /** Whether the leader is still fetching the task's secrets from their drivers. */
   static boolean areAwaited(AssignedTask task) {
     DriverSupply supply = task.met().drivers();
     return supply != null && supply.awaited();
   }
 
-  /** Why they will not come; empty if no driver has failed. */
+  /** Returns the error if a driver has failed to supply one of the task's secrets. */
   static Optional<String> failure(AssignedTask task) {
     return Optional.ofNullable(task.met().drivers()).map(DriverSupply::failure);
   }
 
-  /** Whether a payload is one of them. */
+  /** Whether the payload (the content of a secret or config) came from a secret driver. */
   static boolean include(AssignedTask task, Payload payload) {
     DriverSupply supply = task.met().drivers();
     return supply != null && supply.supplied().contains(payload.object());

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies {@link OneWriter} to the containers on the engine, and stops those of former nodes.
- * Thread-safe.
+ * Finds running containers that a task must wait for (see {@link OneWriter}), and stops the
+ * containers that former nodes have left on this host. Thread-safe.
  *
- * <p>A former node has no daemon on this host, and is known to be of this swarm: from a restore, or
- * because one of its containers carries the ID of one of the swarm's services. Names prove nothing.
- * Its containers are stopped but not removed, as their files may be newer than the backup.
+ * <p>A former node has no daemon on this host, and is known to have belonged to this swarm: either
+ * a restored backup lists it, or one of its containers has the ID of one of the swarm's services.
+ * Matching names are no proof. Its containers are stopped but not removed, because their files may
+ * be newer than the backup.
  */
 final class EarlierContainers {
   private static final Logger LOG = LoggerFactory.getLogger(EarlierContainers.class);
@@ -44,7 +45,7 @@ final class EarlierContainers {
   /** The tasks that the managers want to run here, by ID. */
   private final Map<String, AssignedTask> wanted = new ConcurrentHashMap<>();
 
-  /** The engine's last answer for each task, by ID, whose container it has failed to stop. */
+  /** The last error from stopping a task's container, by task ID. */
   private final Map<String, String> stopErrors = new ConcurrentHashMap<>();
 
   private final Set<String> stopping = ConcurrentHashMap.newKeySet();
@@ -68,7 +69,7 @@ final class EarlierContainers {
     restored = former;
   }
 
-  /** Notes what the managers want of a task. */
+  /** Records whether the managers want the task to run. */
   void assigned(AssignedTask task) {
     if (!task.desired().isWanted()) {
       wanted.remove(task.id().value());
@@ -86,7 +87,7 @@ final class EarlierContainers {
     stopErrors.remove(task.value());
   }
 
-  /** Returns what the task must wait for before its container starts; empty if nothing. Blocks. */
+  /** Returns why the task's container must not start yet; empty if it may. Blocks. */
   Optional<String> obstacle(AssignedTask task) {
     if (!OneWriter.applies(task)) {
       return Optional.empty();
@@ -102,12 +103,12 @@ final class EarlierContainers {
             });
   }
 
-  /** Begins to stop the containers of former nodes, and returns those nodes. Blocks. */
+  /** Starts to stop the containers of former nodes, and returns the IDs of those nodes. Blocks. */
   Set<String> stopFormer() {
     return stopFormer(list());
   }
 
-  /** A user's container may have a task's labels too, from an image made by docker commit. */
+  /** Lists task containers. Checks the name too, because docker commit copies labels to images. */
   private List<ContainerSummary> list() {
     return engine.list(Collections.singletonMap(TaskLabels.TASK_ID, null)).stream()
         .filter(each -> each.name().equals(each.label(TaskLabels.TASK_NAME)))
@@ -144,7 +145,7 @@ final class EarlierContainers {
     return former;
   }
 
-  /** The services that are known to be of this swarm, with their grace periods. */
+  /** Returns the stop grace period of each service known to belong to this swarm, by service ID. */
   private Map<String, Duration> services() {
     Map<String, Duration> services = new HashMap<>();
     restored

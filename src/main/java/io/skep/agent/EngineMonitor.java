@@ -33,44 +33,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the engine for the agent: whether it is reachable and answers, its description, and
+ * The actor that watches the Docker Engine for the agent: whether it responds, its description, and
  * container events. Also lists all containers at intervals, because events can be missed.
  */
 final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
 
-  /** How soon a driver of volumes that has not answered yet is asked again. */
+  /** The retry delay for a volume driver that has not responded yet. */
   private static final Duration DRIVER_START = Duration.ofSeconds(2);
 
   /**
-   * An engine hangs if it neither describes itself nor sends an event for this long. The
-   * description needs containerd too, and an engine that is only busy sends events.
+   * The engine counts as hung if it neither describes itself nor sends an event for this long.
+   * Describing needs containerd too, and an engine that is merely busy still sends events.
    */
   static final Duration HANGS_AFTER = Duration.ofSeconds(20);
 
-  /** How soon the engine is asked when it has got work, or has failed to answer. */
+  /** How soon the engine is checked after new assignments or after a failed check. */
   private static final Duration CHECK_SOON = Duration.ofSeconds(5);
 
-  /** Messages to the monitor. */
   sealed interface Command {}
 
-  /** List the containers now. */
   record Sweep() implements Command {}
 
-  /** Tasks have got orders: check soon that the engine answers. */
+  /** Tasks have been assigned: check soon that the engine responds. */
   record Busy() implements Command {}
 
   /** Stop and remove a container that belongs to no task, unless a task has renamed it since. */
   record Clear(String container) implements Command {}
 
-  /** Remove the networks that were created for tasks, except those with these ids. */
+  /** Remove the networks that were created for tasks, except those with these IDs. */
   record KeepNetworks(Set<String> ids) implements Command {}
 
   private record Kept(boolean all) implements Command {}
 
   private record Described(NodeDescription description) implements Command {}
 
-  /** The engine has described itself, or has failed to. */
+  /** The request for the engine's description has completed; {@code failure} is null on success. */
   private record Answered(@Nullable Throwable failure) implements Command {}
 
   private record Connected() implements Command {}
@@ -104,13 +102,11 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private final TimerScheduler<Command> timers;
   private @Nullable NodeDescription description;
   private boolean connected;
-
-  /** How many requests for the engine's description are open. */
   private int unanswered;
 
   private @Nullable NodeCondition condition;
 
-  /** The networks to keep, as long as the removal of the others is not complete; else null. */
+  /** The networks to keep while the removal of the others is incomplete; otherwise null. */
   private @Nullable Set<String> keeping;
 
   private EngineMonitor(
@@ -255,7 +251,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     return this;
   }
 
-  /** A long call, since the time in the queue of short ones says nothing about the engine. */
+  /** Uses the queue for long calls, so that a backlog of short ones does not look like a hang. */
   private Behavior<Command> describe() {
     if (unanswered++ == 0) {
       timers.startSingleTimer(Tick.SILENCE, HANGS_AFTER);
@@ -279,7 +275,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
       return setCondition(null, Duration.ZERO);
     }
     checkSoon();
-    // Only a stop replaces the first message: a hung engine ends in a timeout, which says less.
+    // Keep the first message unless the engine has stopped: a later timeout would say less.
     return condition != null && !EngineException.NOT_RUNNING.equals(failure.getMessage())
         ? this
         : setCondition(

@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the last output of a task when it fails, and holds it in memory until the leader asks. By
- * then the container may be gone: the reaper is as quick as the leader, and there may be no leader
- * for a while. Thread-safe.
+ * Reads the last log lines of a task when it fails, and caches them until the leader asks for them.
+ * By then the container may be gone, because old tasks are deleted quickly, and there may be no
+ * leader for a while. Thread-safe.
  */
 final class FailedOutputs {
   private static final int MOST = 128;
   private static final Duration READING = Duration.ofSeconds(10);
 
-  /** How long output is held after it was handed over, in case that leader has just failed. */
+  /** How long output stays cached after it was sent, in case the leader fails before storing it. */
   private static final Duration AFTER_ANSWER = Duration.ofMinutes(1);
 
   private static final Set<String> READABLE = Set.of("", "json-file", "local", "journald");
@@ -47,9 +47,7 @@ final class FailedOutputs {
     this.calls = calls;
   }
 
-  /**
-   * Begins to read, and does not wait. Goes by the ID, as the next task may rename the container.
-   */
+  /** Starts reading in the background. Prefers the container's ID: the next task may rename it. */
   synchronized void failed(AssignedTask task, TaskStatus status) {
     if (LastOutputLabel.allows(task.serviceLabels()) && !held.containsKey(task.id())) {
       held.put(
@@ -63,7 +61,7 @@ final class FailedOutputs {
     }
   }
 
-  /** Completes when the task's container is not being read any more. */
+  /** Completes when the task's logs are no longer being read; true if they were read. */
   CompletableFuture<Boolean> finished(TaskId task) {
     CompletableFuture<TaskOutput> reading = heldFor(task);
     return reading == null
@@ -71,7 +69,7 @@ final class FailedOutputs {
         : reading.handle((output, why) -> why == null);
   }
 
-  /** Answers from memory, or else from the container. Fails if the engine does not answer. */
+  /** Answers from the cache, or else from the container. Fails if the engine does not respond. */
   CompletableFuture<AgentAnswer> answer(AgentQuestion.ReadOutput question) {
     CompletableFuture<TaskOutput> known = heldFor(question.task());
     if (known == null) {
@@ -92,7 +90,7 @@ final class FailedOutputs {
     held.keySet().remove(task);
   }
 
-  /** As a long call, so that it takes no turn from the start of the next task. */
+  /** Uses the queue for long calls, so that reading does not delay the start of the next task. */
   private CompletableFuture<TaskOutput> reading(String container) {
     return calls.runLong(
         READING,

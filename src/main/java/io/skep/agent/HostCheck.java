@@ -5,9 +5,9 @@ import io.skep.protocol.AgentAnswer;
 import java.util.List;
 import java.util.Optional;
 
-/** The conditions of a node, as its agent and the rest of its daemon tell them to each other. */
+/** Lets the agent query the health of its host, and tell the daemon when it rejects the leader. */
 public interface HostCheck {
-  /** Finds those of the host, without that of the engine. May block. */
+  /** Returns the host's problems, such as a full disk, but not the Docker Engine's. May block. */
   List<NodeCondition> find();
 
   /** Measures the host's load, memory and disks. May block. */
@@ -15,6 +15,6 @@ public interface HostCheck {
     return new AgentAnswer.Unable("it does not measure its host");
   }
 
-  /** The agent has begun to refuse the orders of its leader, or has ceased to. */
+  /** Called when the agent starts to reject its leader, and with empty when it accepts it again. */
   default void refusesLeader(Optional<NodeCondition> why) {}
 }

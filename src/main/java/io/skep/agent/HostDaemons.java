@@ -17,12 +17,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Tells which other nodes have a daemon on this host. Each agent locks a file in memory, named
- * after its node, for as long as it runs.
+ * Tells which other nodes have a Skep daemon on this host. While it runs, each agent locks a file
+ * in a tmpfs directory that is named after its node.
  *
- * <p>A node whose daemon has once run beside this one counts as live until the host restarts, so
- * that a restart of that daemon does not cost it its containers. The daemon that starts later
- * records this for both.
+ * <p>A node whose daemon has ever run alongside this one counts as live until the host reboots, so
+ * that its containers are not stopped as leftovers while that daemon restarts. The daemon that
+ * starts later writes a marker file for both.
  */
 final class HostDaemons {
   /** The name of the {@link MemoryFolder} that all daemons of a host share. */
@@ -35,10 +35,10 @@ final class HostDaemons {
   private final BooleanSupplier otherHasNetworks;
 
   /**
-   * Creates it for a node.
+   * Creates the detector for the node {@code self}.
    *
-   * @param otherHasNetworks whether another daemon carries the host's networks, which is the only
-   *     sign of a release that locks no file
+   * @param otherHasNetworks whether another daemon manages the host's overlay networks, which is
+   *     the only sign of an older release that locks no file
    */
   HostDaemons(NodeId self, MemoryFolder memory, BooleanSupplier otherHasNetworks) {
     this.self = self;
@@ -46,7 +46,7 @@ final class HostDaemons {
     this.otherHasNetworks = otherHasNetworks;
   }
 
-  /** Shows this node as live until the thread is interrupted. */
+  /** Holds this node's lock, which marks it as live, until the thread is interrupted. */
   Void holdLock() throws IOException, InterruptedException {
     Optional<Path> folder = memory.make(self.value());
     CountDownLatch never = new CountDownLatch(1);
@@ -54,6 +54,7 @@ final class HostDaemons {
       try (FileChannel file = open(folder.get())) {
         var _ = file.lock();
         try (Stream<Path> all = Files.list(folder.get().getParent())) {
+          // Called for its side effect: it writes the markers for the daemons that already run.
           all.filter(not(folder.get()::equals)).forEach(each -> isLive("" + each.getFileName()));
         }
         never.await();
@@ -65,7 +66,7 @@ final class HostDaemons {
     return null;
   }
 
-  /** Whether another node is live on this host; also true if that cannot be told. */
+  /** Whether another node is live on this host; also true if that cannot be determined. */
   synchronized boolean isLive(String node) {
     if (!node.matches("\\w{1,64}")) {
       return true;

@@ -13,21 +13,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets of a host, and what tasks get that mount them.
+ * The API sockets of a host, and the rule for tasks that mount Docker's socket: they get their own
+ * socket of the swarm's API instead, unless a label asks for the plain Docker Engine.
  *
- * @param engine the engine's socket; null if it is reached by TCP
- * @param api the daemon's own sockets
- * @param usualExists whether there is a file at Docker's usual path
+ * @param engine the engine's socket; null if the engine is reached by TCP
+ * @param api the Skep daemon's own sockets
+ * @param usualExists whether a file exists at Docker's default socket path
  */
 public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualExists) {
-  /** Where programs expect Docker's socket. */
   public static final Path USUAL = Path.of(SocketPaths.USUAL);
 
-  /**
-   * Returns the mounts for a task's container.
-   *
-   * @param own gives the task's own socket; not called if it needs none
-   */
+  /** Returns the mounts with sockets redirected. Calls {@code taskSocket} only if it is needed. */
   List<Mount> mounts(List<Mount> written, SocketLabels labels, Supplier<Path> own) {
     List<Mount> mounts = new ArrayList<>();
     for (Mount mount : written) {
@@ -49,19 +45,19 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
     return mounts;
   }
 
-  /** Whether this path is that of Docker's socket: the usual one, or that of the engine. */
+  /** Whether the path is Docker's default socket path or that of the engine's socket. */
   public boolean isDockers(@Nullable String path) {
     return same(path, USUAL.toString()) || (engine != null && same(path, engine.toString()));
   }
 
-  /** Whether this mounts one of the daemon's own sockets. */
   boolean isApi(Mount mount) {
     return api.stream().anyMatch(socket -> binds(mount, socket));
   }
 
   /**
-   * Whether this mounts the directory of Docker's socket, and a mount on top of that socket leaves
-   * the host alone: the engine would create a missing file, and a shared mount would spread.
+   * Whether the mount is of the directory with Docker's socket, and the task's socket can be
+   * mounted over that socket without affecting the host. The engine would create a missing socket
+   * file on the host, and a shared mount would propagate to the host.
    */
   private boolean canBeCovered(Mount mount) {
     BindOptions options = mount.bindOptions();

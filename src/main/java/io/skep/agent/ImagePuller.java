@@ -25,9 +25,9 @@ final class ImagePuller {
   /**
    * A pull in progress.
    *
-   * @param answered false if the registry has stayed silent for too long; true as soon as it
-   *     answers or the pull ends
-   * @param done the error message, or empty on success
+   * @param answered completes with true when the registry responds or the pull ends, and with false
+   *     if the registry stays silent for too long
+   * @param done completes with the error message, or empty on success
    */
   record Fetch(CompletableFuture<Boolean> answered, CompletableFuture<Optional<String>> done) {}
 
@@ -47,7 +47,7 @@ final class ImagePuller {
     return fetch(new Wanted(TaskWork.image(task), task.registryAuth()));
   }
 
-  /** Pulls another image with the task's credentials; nobody waits for it. */
+  /** Pulls another image with the task's credentials, without waiting for the result. */
   void fetchBeside(AssignedTask task, String image) {
     fetch(new Wanted(image, task.registryAuth()));
   }
@@ -64,7 +64,7 @@ final class ImagePuller {
         .handle((trouble, why) -> new AgentAnswer.Pulled(why == null && trouble.isEmpty()));
   }
 
-  /** Whether a registry may have something under this name that the node has not. */
+  /** Whether a pull could change the image: not for an image ID, or a digest that is present. */
   static boolean mayDiffer(Engine engine, String image) {
     return !image.startsWith("sha256:") && !(image.contains("@") && engine.hasImage(image));
   }

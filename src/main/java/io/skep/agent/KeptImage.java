@@ -16,11 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Applies a task's {@link PullPolicy}. A task that keeps its image gets that of its service's
- * earlier containers, since anybody may have moved the tag on the node. Its methods block.
+ * Chooses a task's image according to its {@link PullPolicy}. Unless the policy is ALWAYS, the task
+ * gets the same image as its service's previous containers on this node, because anybody may have
+ * moved the tag since. TAKEN_OVER is the policy of a service that has replaced the containers of a
+ * Docker Compose project. All methods block.
  */
 record KeptImage(Engine engine, AssignedTask task) {
-  /** Whether the task's image is to be pulled. A restart never gets a newer one. */
+  /** Whether the image must be pulled. A restart of the service never pulls a newer image. */
   boolean needsPull() {
     return switch (policy()) {
       case ALWAYS -> isRestart() ? !engine.hasImage(name()) : ImagePuller.mayDiffer(engine, name());
@@ -30,9 +32,9 @@ record KeptImage(Engine engine, AssignedTask task) {
   }
 
   /**
-   * Returns the tag to pull when a service first runs a digest on this node. A pull by digest
-   * leaves the tag at the old image, to which a stack that is removed and deployed again would go
-   * back.
+   * Returns the tag to pull as well when a service first runs {@code TAG@DIGEST} on this node. A
+   * pull by digest leaves the tag on the old image, to which a stack would revert if it were
+   * removed and deployed again.
    */
   Optional<String> tagToPull() {
     return (policy() == PullPolicy.MISSING || policy() == PullPolicy.TAKEN_OVER)
@@ -42,7 +44,7 @@ record KeptImage(Engine engine, AssignedTask task) {
         : Optional.empty();
   }
 
-  /** Returns the spec with the image to use, and the label by which later tasks find that. */
+  /** Returns the spec with the chosen image, and with the label by which later tasks find it. */
   ContainerSpec applied(ContainerSpec spec) {
     String runnable = engine.runnable(name());
     return policy() == PullPolicy.ALWAYS || !runnable.equals(name())
@@ -50,7 +52,7 @@ record KeptImage(Engine engine, AssignedTask task) {
         : spec.withImage(chosen()).withLabel(TaskLabels.KEPT_IMAGE, mark());
   }
 
-  /** Returns the image that the task gets, which need not be the one that its tag names now. */
+  /** Returns the image that the task gets, which may differ from what its tag points to. */
   String image() {
     return policy() == PullPolicy.ALWAYS ? name() : chosen();
   }
@@ -59,7 +61,7 @@ record KeptImage(Engine engine, AssignedTask task) {
     return name().contains("@") ? name() : earlier().or(this::ofProject).orElse(name());
   }
 
-  /** Returns the image of the container that was taken over, if its tag has moved since. */
+  /** Returns the image of the replaced Compose container, if its tag has moved since. */
   private Optional<String> ofProject() {
     if (policy() != PullPolicy.TAKEN_OVER || task.spec().forceUpdate() > 0) {
       return Optional.empty();
@@ -86,7 +88,10 @@ record KeptImage(Engine engine, AssignedTask task) {
     return Stream.of(image, image + ":latest").map(ImageName::familiar).anyMatch(name()::equals);
   }
 
-  /** A restart counts as a forced update, but goes on with the image from before it. */
+  /**
+   * Returns the image of a previous container of the service. A restart raises the forced-update
+   * counter but keeps the image, so it ignores that counter.
+   */
   private Optional<String> earlier() {
     return engine.list(Map.of(TaskLabels.SERVICE_ID, task.serviceId().value())).stream()
         .filter(
@@ -99,7 +104,7 @@ record KeptImage(Engine engine, AssignedTask task) {
         .findFirst();
   }
 
-  /** A forced update starts afresh, which is the way to an image that was built on the node. */
+  /** Includes the forced-update counter, so that a forced update picks up a locally built image. */
   private String mark() {
     return name() + " " + task.spec().forceUpdate();
   }

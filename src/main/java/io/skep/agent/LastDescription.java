@@ -6,9 +6,9 @@ import io.skep.model.spec.node.NodeDescription;
 import java.util.Optional;
 
 /**
- * Keeps the node's description on disk. A daemon that starts while its engine does not answer
- * registers with it, or the node would count as down although its containers serve. Not
- * thread-safe; used by the agent only.
+ * Keeps the node's description on disk. A daemon that starts while its Docker Engine does not
+ * respond registers with the stored description, because otherwise the node would count as down
+ * although its containers still run. Not thread-safe; used by the agent only.
  */
 final class LastDescription {
   private final EngineCalls calls;
@@ -20,7 +20,6 @@ final class LastDescription {
     this.store = store;
   }
 
-  /** Sets what was read from the store. */
   void begin(TaskStore.Contents contents) {
     unused = contents.description().map(stored -> stored.withRelease(Release.CURRENT));
   }
@@ -32,7 +31,7 @@ final class LastDescription {
     return description;
   }
 
-  /** Returns the stored description once, unless the engine has given one since the start. */
+  /** Returns the stored description at most once; empty if the engine has supplied a newer one. */
   Optional<NodeDescription> take() {
     Optional<NodeDescription> taken = unused;
     unused = Optional.empty();

@@ -20,9 +20,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the leader's questions to the parts of the agent that can answer. Used by the agent only.
+ * Routes each request from the leader to the part of the agent that handles it, and sends the
+ * response. Used by the agent only.
  *
- * @param migration the directory in which {@code skep migrate} keeps the way back to Docker Swarm
+ * @param moves null if no local volume can be moved to or from this node
+ * @param migration where {@code skep migrate} keeps its data for a rollback to Docker Swarm
  */
 record LeaderQuestions(
     NodeId node,
@@ -84,6 +86,7 @@ record LeaderQuestions(
     return calls.free(
         () -> {
           AgentAnswer answer = volumes.mount(asked);
+          // Wake the tasks that wait for this volume.
           asked.tasks().forEach(task -> agent.tell(new AgentEvent.Happened(task, Word.LOOK)));
           return answer;
         });

@@ -9,9 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds out at which TCP ports a container takes connections, from the kernel's tables. */
+/** Finds the TCP ports on which a container listens, from {@code /proc/PID/net/tcp} and tcp6. */
 final class ListeningPorts {
   private static final String LISTENS = "0A";
+
+  /** 127.0.0.1, Docker's DNS server 127.0.0.11, and ::1, as the kernel prints them. */
   private static final Set<String> LOOPBACK =
       Set.of("0100007F", "0B00007F", "00000000000000000000000001000000");
 
@@ -19,11 +21,7 @@ final class ListeningPorts {
 
   private ListeningPorts() {}
 
-  /**
-   * Waits until a container listens at all of these ports, but not longer than the limit.
-   *
-   * @param pid a process of the container
-   */
+  /** Waits until the container of process {@code pid} listens on all ports, or the timeout. */
   static void await(long pid, Collection<Integer> ports, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
@@ -49,7 +47,7 @@ final class ListeningPorts {
     return ports;
   }
 
-  /** Reads a line such as {@code 0: 0100007F:0050 00000000:0000 0A ...}. */
+  /** Adds the listening port of a line such as {@code 0: 0100007F:0050 00000000:0000 0A ...}. */
   private static void add(String line, Set<Integer> ports) {
     String[] words = line.strip().split("\\s+");
     if (words.length > 3 && words[3].equals(LISTENS)) {

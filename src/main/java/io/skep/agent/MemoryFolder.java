@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A folder on an in-memory file system for the secrets and configs of tasks, which are bind-mounted
- * into their containers. Its contents survive a restart of the daemon, but not of the host.
+ * A directory on an in-memory file system, with a subdirectory for each task's secrets, configs or
+ * socket, which are bind-mounted into its container. The contents survive a restart of the daemon,
+ * but not of the host.
  */
 public final class MemoryFolder {
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
@@ -28,11 +29,7 @@ public final class MemoryFolder {
     this.root = root;
   }
 
-  /**
-   * Returns a folder in the first of the usual places that is in memory and writable.
-   *
-   * @param owner name of the subfolder for this node
-   */
+  /** Returns the directory {@code skep/OWNER} in the first candidate that is a writable tmpfs. */
   public static MemoryFolder find(String owner) {
     return new MemoryFolder(
         PLACES.stream()
@@ -41,7 +38,7 @@ public final class MemoryFolder {
             .map(place -> place.resolve("skep").resolve(owner)));
   }
 
-  /** Uses this folder, whether it is in memory or not. */
+  /** Uses the given directory, whether it is in memory or not. */
   static MemoryFolder at(Path folder) {
     return new MemoryFolder(Optional.of(folder));
   }
@@ -54,9 +51,7 @@ public final class MemoryFolder {
     }
   }
 
-  /**
-   * Creates a folder that only its owner can access; empty if no in-memory file system was found.
-   */
+  /** Creates a subdirectory with mode 0700; empty if no in-memory file system was found. */
   public Optional<Path> make(String name) {
     return root.map(
         place -> {
@@ -72,12 +67,12 @@ public final class MemoryFolder {
         });
   }
 
-  /** Whether there is a folder of this name, and not only a link. */
+  /** Whether a subdirectory of this name exists; a symbolic link does not count. */
   boolean has(String name) {
     return root.filter(place -> Files.isDirectory(place.resolve(name), NOFOLLOW_LINKS)).isPresent();
   }
 
-  /** Replaces a folder or link by a link to another folder, which lasts as long as that folder. */
+  /** Replaces {@code name} with a link to the subdirectory {@code target}, if that exists. */
   synchronized void link(String name, String folder) {
     root.filter(_ -> has(folder))
         .map(place -> place.resolve(name))
@@ -95,14 +90,14 @@ public final class MemoryFolder {
             });
   }
 
-  /** Deletes a folder, its contents and the links to it; does nothing if it does not exist. */
+  /** Deletes a subdirectory, its contents and the links to it; does nothing if it is missing. */
   public synchronized void delete(String name) {
     if (has(name)) {
       deleteIf(name::equals);
     }
   }
 
-  /** Deletes all folders except those with these names. */
+  /** Deletes all subdirectories except those with these names. */
   synchronized void keepOnly(Set<String> names) {
     deleteIf(name -> !names.contains(name));
   }

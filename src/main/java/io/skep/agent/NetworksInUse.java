@@ -19,8 +19,8 @@ final class NetworksInUse {
   private final Map<TaskId, Set<String>> byTask = new HashMap<>();
 
   /**
-   * The last result of {@link #wanted}; null before the first call, as an earlier run of the daemon
-   * may have left networks behind.
+   * The last result of {@link #wanted}. Null forces a cleanup, as at startup, because an earlier
+   * run of the daemon may have left networks behind.
    */
   private @Nullable Set<String> before;
 
@@ -33,7 +33,8 @@ final class NetworksInUse {
     if (!ContainerRequest.ingressPorts(task).isEmpty()) {
       spanning.add(NetworkEngine.MESH);
     }
-    // A drained node keeps its tasks as history. The engine spares a network until they stop.
+    // Only tasks that should run keep their overlays, because a drained node retains its stopped
+    // tasks as history. The engine does not remove a network until its containers have stopped.
     if (task.desired().isWanted()) {
       ids.addAll(spanning);
     }
@@ -44,14 +45,13 @@ final class NetworksInUse {
     }
   }
 
-  /** Forgets a task that has been removed. */
   void remove(TaskId task) {
     if (byTask.remove(task) != null) {
       before = null; // Its container may have been the last in a network.
     }
   }
 
-  /** The networks to keep; empty if they have not changed since the last call. */
+  /** Returns the networks to keep; empty if they have not changed since the last call. */
   Optional<Set<String>> wanted() {
     Set<String> wanted = new HashSet<>();
     byTask.values().forEach(wanted::addAll);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Stands for the networks of a node that cannot carry them. */
+/** The no-op implementation for a node that cannot provide overlay networks or the routing mesh. */
 final class NoContainerNetworks implements ContainerNetworks {
   private final String trouble;
   private volatile Consumer<InLine> listener = done -> {};
@@ -54,12 +54,12 @@ final class NoContainerNetworks implements ContainerNetworks {
 
   @Override
   public void drain(String task, long pid, Duration limit) {
-    // No connections were led to the container.
+    // No connections were routed to the container.
   }
 
   @Override
   public void withdraw(String task, Duration limit) {
-    // Likewise.
+    // No connections were routed to the task.
   }
 
   @Override

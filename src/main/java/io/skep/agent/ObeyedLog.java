@@ -6,13 +6,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the log went when this node last obeyed a leader.
+ * The position of the leader's event log when this node last accepted assignments. It is used to
+ * detect a leader that has lost events.
  *
- * <p>Every leader has all events of those before it. One that has fewer runs on a manager that was
- * put back to a snapshot or a copy, and would stop newer tasks and start older ones on their data.
- * Its term does not show that, since each restart of a manager raises it.
+ * <p>A leader normally has all events of its predecessors. One with fewer runs on a manager that
+ * was reverted to a disk snapshot or a copy; it would stop newer tasks and start older ones on
+ * their data. The Raft term does not reveal this, because each restart of a manager raises it.
  *
- * @param isLost whether a leader has been found to lack events; its log would soon grow past them
+ * @param isLost whether a leader was found to be missing events; remembered, because its log would
+ *     soon grow past the stored position
  */
 record ObeyedLog(long term, LogPosition position, boolean isLost) {
   static final ObeyedLog NONE = new ObeyedLog(0, new LogPosition("", 0, 0), false);
@@ -21,16 +23,17 @@ record ObeyedLog(long term, LogPosition position, boolean isLost) {
       Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18}) (true|false) (\\w*)");
 
   /**
-   * Returns the state after an order, which must not be carried out if that {@link #isLost}.
+   * Returns the state after receiving assignments. Reject them if the result {@link #isLost}.
    *
-   * @param opensSession whether it is the first order of a session; later ones may arrive late
+   * @param opensSession whether they are the first of a session; only those can prove a loss,
+   *     because later ones may arrive out of order
    */
   ObeyedLog after(long nextTerm, @Nullable LogPosition next, boolean opensSession) {
     if (next == null) {
       return NONE;
     }
     if (!next.branch().equals(position.branch())) {
-      // An operator has decided to go on from the state that the leader has.
+      // A new branch means that an operator restored or forced the cluster, accepting its state.
       return new ObeyedLog(nextTerm, next, false);
     }
     if (isLost) {
@@ -43,7 +46,7 @@ record ObeyedLog(long term, LogPosition position, boolean isLost) {
         : new ObeyedLog(nextTerm, next, false);
   }
 
-  /** Reads {@link #text}. A damaged file holds nothing back. */
+  /** Parses the output of {@link #text}. Damaged text yields NONE, which rejects no leader. */
   static ObeyedLog parse(String text) {
     Matcher parts = TEXT.matcher(text);
     return parts.matches()

@@ -18,14 +18,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which running container keeps a task from starting, so that a slot has one writer on its
- * local volumes. What the managers want to run beside the task never does.
+ * Decides which running container blocks a task from starting, so that each slot (replica of a
+ * service) has a single writer on its local volumes. A container that the managers want to keep
+ * running, such as the old task of a start-first update, never blocks the task.
  *
- * @param wanted whether the managers want this node to run the task with an ID
- * @param formerNodes the nodes that have left containers on this host, which are being stopped
+ * @param wanted whether the managers want this node to run the task with a given ID
+ * @param formerNodes earlier node identities of this host, whose containers are being stopped
  */
 record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
-  /** Whose container is in the way. */
+  /** Who owns the blocking container. */
   enum Owner {
     THIS_NODE,
     FORMER_NODE,
@@ -33,9 +34,9 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     OTHER
   }
 
-  /** A container that must stop first, with the task's volumes that it writes to. */
+  /** A container that must stop first, and those of the task's volumes that it writes to. */
   record Obstacle(ContainerSummary container, Owner owner, List<String> volumes) {
-    /** Returns the error of the task that waits. */
+    /** Returns the message that the waiting task shows as its error. */
     String message() {
       String id = container.id().substring(0, Math.min(12, container.id().length()));
       String shared =
@@ -52,7 +53,7 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     }
   }
 
-  /** Whether anything can be in the task's way: it has mounts, or {@link #runsAlone}. */
+  /** Whether the task can be blocked at all: it has mounts or volumes, or {@link #runsAlone}. */
   static boolean applies(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     return !OneOff.is(task.serviceId())
@@ -61,7 +62,7 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
 
-  /** Returns the first of these containers that is in the task's way. */
+  /** Returns the first of these containers that blocks the task. */
   Optional<Obstacle> obstacle(AssignedTask task, List<ContainerSummary> containers) {
     List<String> volumes =
         Stream.concat(volumes(task).stream(), keptVolumes(task, containers)).distinct().toList();
@@ -78,8 +79,8 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
   }
 
   /**
-   * Whether a former node has left the container, so that it is to be stopped. One with cluster
-   * volumes serves on until the leader takes these back.
+   * Whether the container was left by a former node and must be stopped. A container with cluster
+   * volumes keeps running until the leader reclaims those volumes.
    */
   boolean isLeftOver(ContainerSummary container) {
     return formerNodes.contains(container.label(TaskLabels.NODE_ID))
@@ -110,7 +111,10 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     };
   }
 
-  /** By name, as a service that is created again finds its volumes by name, too. */
+  /**
+   * Whether the container belongs to the task's slot. Compares names, not IDs, because a re-created
+   * service gets a new ID but reuses its volumes.
+   */
   private static boolean isOfSlot(AssignedTask task, ContainerSummary container) {
     String slot = task.slot() == 0 ? container.label(TaskLabels.NODE_ID) : "" + task.slot();
     return container.label(TaskLabels.TASK_NAME).startsWith(task.serviceName() + "." + slot + ".");
@@ -126,7 +130,7 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
     }
   }
 
-  /** Only the task's own container shows which volumes its image has. */
+  /** Returns the slot's anonymous volumes, which only the task's own container reveals. */
   private static Stream<String> keptVolumes(AssignedTask task, List<ContainerSummary> containers) {
     return containers.stream()
         .filter(each -> each.label(TaskLabels.TASK_ID).equals(task.id().value()))
@@ -135,8 +139,8 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
   }
 
   /**
-   * Whether the task needs what the previous one of its slot has: a fixed port of the host, or
-   * under Compose's rules its addresses and its container.
+   * Whether the task needs something that the slot's previous task holds: a fixed host port or, for
+   * a service with Docker Compose semantics, its addresses and its container.
    */
   private static boolean runsAlone(AssignedTask task) {
     return hasHostPort(task) || ComposeService.is(task.spec());

@@ -11,12 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Joins the pieces of a container's output into its last lines, in bounded memory. */
+/** Joins the chunks of a container's log into its last lines, in bounded memory. */
 final class OutputTail implements LogSink {
-  /** One piece more than fits shows that there are earlier ones. */
+  /** One more than the number of lines to keep, so that truncation can be detected. */
   static final int PIECES = TaskOutput.MOST_LINES + 1;
 
-  /** Enough for the longest line in any script, and for seeing that it is longer. */
+  /** Enough for a maximum-length line in UTF-8, and for detecting that a line is longer. */
   private static final int LINE_BYTES = 8 * TaskOutput.LONGEST_LINE;
 
   private record Begun(Instant time, boolean stderr, ByteArrayOutputStream bytes) {
@@ -28,7 +28,7 @@ final class OutputTail implements LogSink {
 
   private final Deque<Begun> lines = new ArrayDeque<>();
 
-  /** The line of each stream that has no line break yet. */
+  /** The line of each stream that has no line break yet; the key is true for stderr. */
   private final Map<Boolean, Begun> open = new HashMap<>();
 
   private long pieces;
@@ -54,7 +54,7 @@ final class OutputTail implements LogSink {
     return lines.stream().map(Begun::line).toList();
   }
 
-  /** Whether the container has written more before these lines. */
+  /** Whether the container wrote more output before these lines. */
   boolean isCut() {
     return pieces >= PIECES;
   }

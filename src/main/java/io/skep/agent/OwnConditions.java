@@ -12,13 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The conditions of this node, which its heartbeats carry: that of the engine, and those that a
- * check of the host finds. Not thread-safe; used by the agent only.
+ * Collects this node's conditions, the problems that its heartbeats report: an unavailable Docker
+ * Engine, a rejected leader, and those that a check of the host finds, such as a full disk. Not
+ * thread-safe; used by the agent only.
  */
 final class OwnConditions {
   private static final Logger LOG = LoggerFactory.getLogger(OwnConditions.class);
-
-  /** How often the host is checked. */
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   private final ActorContext<AgentMessage> context;
@@ -42,7 +41,7 @@ final class OwnConditions {
     return all;
   }
 
-  /** Starts a check of the host, unless the last one still waits, as for a disk. */
+  /** Starts a check of the host, unless the previous one is still blocked, say on a slow disk. */
   void checkHost() {
     if (!isChecking) {
       isChecking = true;
@@ -86,12 +85,12 @@ final class OwnConditions {
     isPastEngineGrace = lacksEngine();
   }
 
-  /** Whether the engine has been unavailable for longer than its grace. */
+  /** Whether the engine has been unavailable for longer than its grace period. */
   boolean isPastEngineGrace() {
     return isPastEngineGrace;
   }
 
-  /** Networks cannot be applied without the engine, so only the engine is named then. */
+  /** Recomputes the list and logs changes. Omits network failures while the engine causes them. */
   private void combine() {
     List<NodeCondition> before = all;
     Stream<NodeCondition> others =

@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the secrets and configs of a task to files in memory, which are bind-mounted into its
- * container. Relative targets are resolved against {@code /run/secrets} for secrets and {@code /}
- * for configs.
+ * Writes the secrets and configs ("payloads") of a task to files on a tmpfs, which are bind-mounted
+ * into its container. Relative targets are resolved against {@code /run/secrets} for secrets and
+ * {@code /} for configs.
  *
  * <p>The files are kept as long as the container exists: someone may start a stopped container
  * again, which fails if a mounted file is missing.
@@ -49,7 +49,7 @@ final class PayloadFiles {
    * Writes the files of a task.
    *
    * @param spec the task's spec with its templates expanded
-   * @param engine asked only if there are files
+   * @param engine supplies the engine's user namespace mapping; called only if there are files
    * @return one bind mount for each file
    * @throws TemplateException if a payload is missing, a template cannot be expanded, or the owner
    *     of a file is not a number
@@ -80,7 +80,10 @@ final class PayloadFiles {
     return mounts;
   }
 
-  /** The error of a template goes into the log, and may quote what the template has read. */
+  /**
+   * Expands a payload's template. Hides the error if the template has read a value from a secret
+   * driver, because the error is stored in the event log and might quote that value.
+   */
   private static byte[] contents(
       AssignedTask task, ContainerSpec spec, Wanted file, List<Wanted> files) {
     List<Payload> read = new ArrayList<>(List.of(file.payload()));
@@ -104,10 +107,7 @@ final class PayloadFiles {
     }
   }
 
-  /**
-   * Returns the payload that a template refers to, without expanding templates in it, and adds it
-   * to those that were read.
-   */
+  /** Returns the unexpanded payload that a template refers to, and adds it to {@code accessed}. */
   private static String text(String kind, String name, List<Wanted> files, List<Payload> read) {
     Payload payload =
         files.stream()
@@ -155,12 +155,11 @@ final class PayloadFiles {
     return references == null || references.isEmpty();
   }
 
-  /** Whether files of the task exist. */
   boolean exist(AssignedTask task) {
     return memory.has(task.id().value());
   }
 
-  /** Lets a reused container find this task's files in the folder of its first task. */
+  /** Links the directory that a reused container mounts, its original task's, to this task's. */
   void inherit(AssignedTask task, String firstTask) {
     memory.link(firstTask, task.id().value());
   }

@@ -23,20 +23,21 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports running tasks whose containers have ended while the engine does not say so, because it
- * hangs or is stopped. The report has the error {@link TaskStatus#CONTAINER_ENDED}; the leader
- * decides what follows. One thread looks, and any other may tell it of tasks.
+ * Polls the host's processes to detect containers that have exited while the Docker Engine is hung
+ * or stopped and cannot say so. Such a task is reported with the error {@link
+ * TaskStatus#CONTAINER_ENDED}; the leader decides what follows. One thread polls, and any thread
+ * may update the tasks.
  */
 final class ProcessWatch {
-  /** In how many looks the engine may tell of an end first, which it does with the exit code. */
+  /** How many polls must miss a process, so that the engine can report the exit code first. */
   private static final int PATIENCE = 2;
 
-  /** The same for a job or a task that is being stopped, which no client depends on. */
+  /** The same limit for a job or a task that is being stopped, which no client depends on. */
   private static final int LONG_PATIENCE = 15;
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** A report for the managers. It is not stored, as the engine's word will replace it. */
+  /** A report for the managers. It is not stored locally, because the engine's will replace it. */
   record Found(TaskReport report) implements AgentMessage {}
 
   private record Known(TaskState desired, long cause, @Nullable TaskStatus status) {}
@@ -45,26 +46,22 @@ final class ProcessWatch {
   private final Consumer<Map<String, Seen>> listener;
   private final Map<TaskId, Known> tasks = new ConcurrentHashMap<>();
 
-  // Changed only by the thread that looks.
+  // Changed only by the polling thread.
   private volatile Map<TaskId, Seen> running = Map.of();
   private final Map<TaskId, Seen> finished = new HashMap<>();
   private final Map<TaskId, Integer> missed = new HashMap<>();
   private @Nullable Map<String, Seen> told;
 
-  /** The status that each report has replaced; a later one of the controller takes it back. */
+  /** The status of each task when its exit was reported. A newer status requires a new report. */
   private final Map<TaskId, TaskStatus> reported = new HashMap<>();
 
-  /**
-   * Creates the watch.
-   *
-   * @param listener gets the processes by task whenever they have changed
-   */
+  /** Creates a watch whose listener gets the processes by task ID whenever they change. */
   ProcessWatch(ContainerProcesses processes, Consumer<Map<String, Seen>> listener) {
     this.processes = processes;
     this.listener = listener;
   }
 
-  /** Starts a watch that looks once a second, until the calls are closed. */
+  /** Starts a watch that polls once a second, until {@code calls} is closed. */
   static ProcessWatch start(
       EngineCalls calls,
       InstantSource clock,
@@ -103,12 +100,12 @@ final class ProcessWatch {
     tasks.remove(task);
   }
 
-  /** Whether the container of a running task had a process at the last look. */
+  /** Whether the container of a running task had a process at the last poll. */
   boolean hasRunningContainer() {
     return running.values().stream().anyMatch(Seen::runs);
   }
 
-  /** Looks at the processes, and returns what to report. May block. */
+  /** Checks the processes, and returns the reports to send. May block. */
   List<TaskReport> look(Instant now) {
     Map<TaskId, Known> known = Map.copyOf(tasks);
     running = processes.refresh(watched(known));

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stops the containers of a Compose project that a deployment takes over, and starts them again.
- * Thread-safe; blocks.
+ * Stops the containers of a Docker Compose project when a deployment replaces them with services,
+ * and starts them again, as the leader requests. Thread-safe; blocks.
  */
 final class ProjectContainers {
   private static final int MOST_REMEMBERED = 2_000;
@@ -20,14 +20,14 @@ final class ProjectContainers {
   private final Engine engine;
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
-  /** The version of the last order that was carried out, by container. */
+  /** The version of the last request that was applied, by container. */
   private final Map<String, Long> obeyed = new LinkedHashMap<>();
 
   ProjectContainers(Engine engine) {
     this.engine = engine;
   }
 
-  /** Carries out one order at a time for a container, and none that a later one has overtaken. */
+  /** Applies a request unless a newer one was applied. Handles one at a time per container. */
   AgentAnswer change(ChangeContainer order) {
     if (!busy.add(order.container())) {
       return new AgentAnswer.Unable("the container is stopping or starting");

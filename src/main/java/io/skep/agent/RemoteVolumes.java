@@ -9,12 +9,12 @@ import io.skep.protocol.AssignedTask;
 import java.util.List;
 
 /**
- * Tells the managers of volumes that look local in the spec and are not, as with an NFS volume that
- * was created beforehand. Their slot need not wait for this node. Also tells them of the {@link
- * SlotVolumes}, which no spec shows.
+ * Adds facts about volumes that no spec shows to a task's status, for the managers: which volumes
+ * look local but are remote, such as an NFS volume that was created beforehand, so that the task is
+ * not tied to this node; and the names of its anonymous volumes ({@link SlotVolumes}).
  */
 record RemoteVolumes(Engine engine) {
-  /** Returns the status of a container that has started, with such volumes. */
+  /** Returns the status of a started container, with its remote and anonymous volumes added. */
   TaskStatus addTo(TaskStatus status, AssignedTask task) {
     List<String> remote =
         LocalVolumes.of(task.spec()).stream()
@@ -45,7 +45,8 @@ record RemoteVolumes(Engine engine) {
       if (e.isTemporary()) {
         throw e;
       }
-      return false; // The task runs all the same, and its slot stays on the safe side.
+      // Assume local, the safe choice: the task still runs, and stays tied to this node.
+      return false;
     }
   }
 }

@@ -6,23 +6,20 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * Keeps reports in order until the managers have stored them. Only one batch is in flight at a
- * time.
- */
+/** Queues task reports in order until the managers have stored them, one batch at a time. */
 final class ReportQueue {
   private final int most;
   private final Deque<TaskReport> waiting = new ArrayDeque<>();
   private List<TaskReport> sent = List.of();
   private long batch;
 
-  /** How many of the waiting reports, from the first on, must not be held back. */
+  /** How many reports at the head of the queue are due to be sent. */
   private int due;
 
   /**
-   * Creates a queue whose batches are numbered from {@code before + 1}. After a restart the agent
-   * must use other numbers than before. Otherwise a late confirmation of an old batch could be
-   * taken for one of a new batch, whose reports would be lost.
+   * Creates a queue whose batches are numbered from {@code lastBatch + 1}. After a restart the
+   * agent must use different numbers. Otherwise a late acknowledgement of an old batch could be
+   * mistaken for that of a new batch, whose reports would be lost.
    */
   ReportQueue(int most, long before) {
     this.most = most;
@@ -34,7 +31,7 @@ final class ReportQueue {
     release();
   }
 
-  /** Adds a report that waits for a later one, or for {@link #release}. */
+  /** Adds a report that is not due until the next {@link #add} or {@link #release}. */
   void hold(TaskReport report) {
     waiting.add(report);
   }
@@ -43,7 +40,7 @@ final class ReportQueue {
     due = waiting.size();
   }
 
-  /** The batch to send or resend; empty if no report is due. */
+  /** Returns the batch to send or resend; empty if no report is due. */
   List<TaskReport> batch() {
     if (sent.isEmpty() && due > 0) {
       List<TaskReport> next = new ArrayList<>();
@@ -65,10 +62,7 @@ final class ReportQueue {
     return !sent.isEmpty();
   }
 
-  /**
-   * Handles the confirmation of a batch, and returns its reports; empty if it is not the current
-   * one.
-   */
+  /** Handles an acknowledgement, and returns the batch's reports; empty if it is not in flight. */
   List<TaskReport> stored(long number) {
     if (number != batch) {
       return List.of();

@@ -7,15 +7,17 @@ import io.skep.protocol.AssignedTask;
 import java.util.Optional;
 
 /**
- * Gives a task the container of its slot's previous task, if the managers name one. The task is
- * prepared with a new container like any other, and keeps that if the previous one is gone or no
- * longer fits. {@link OneWriter} lets it wait until the previous one has stopped.
+ * Lets a task reuse the container of the task that it replaces, if the managers name that
+ * container. The task is first prepared with a new container like any other, and keeps the new one
+ * if the previous one is gone or its settings differ. {@link OneWriter} makes the task wait until
+ * the previous container has stopped.
  */
 record ReusedContainer(Engine engine, AssignedTask task) {
   /**
-   * Takes the previous container in place of the new one, unless that was started. Blocks.
+   * Replaces the task's new container with the previous one, unless the new one was started.
+   * Blocks.
    *
-   * @return why the task keeps its new container although the managers have named another
+   * @return the reason to show if the previous container is gone or its settings differ
    */
   Optional<String> take() {
     String id = task.met().previousContainer();

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the containers of other services whose namespaces or volumes a task shares. Its methods
- * block.
+ * Resolves a task's references to the containers of other services, whose network, PID or IPC
+ * namespace or whose volumes it shares, as with Compose's {@code network_mode: service:NAME}. All
+ * methods block.
  */
 record SharedContainers(Engine engine) {
   private static final Pattern SERVICE = Pattern.compile(ContainerOption.SERVICE + "([^:,]+)");
@@ -31,8 +32,9 @@ record SharedContainers(Engine engine) {
   }
 
   /**
-   * Returns the task's options. A container that they name stands for a service if a task on this
-   * node has that name from its Compose file, unless a plain container of that name runs.
+   * Returns the task's options, with {@code container:NAME} turned into a service reference if that
+   * service's containers on this node have NAME as their {@code container_name} in a Compose file,
+   * and no container that is really called NAME is running.
    */
   private Map<ContainerOption, String> options(AssignedTask task) {
     Map<ContainerOption, String> options = new EnumMap<>(ContainerOption.class);
@@ -64,14 +66,14 @@ record SharedContainers(Engine engine) {
         : Optional.empty();
   }
 
-  /** Whether the task lives in a namespace of another container. */
+  /** Whether the task joins a namespace of another container. */
   static boolean follows(AssignedTask task) {
     Map<ContainerOption, String> options = declared(task);
     return Stream.of(ContainerOption.NETWORK, ContainerOption.PID, ContainerOption.IPC)
         .anyMatch(option -> options.getOrDefault(option, "").contains(":"));
   }
 
-  /** Returns what the task must wait for before its container is created; empty if nothing. */
+  /** Returns why the task's container cannot be created yet; empty if it can. */
   Optional<String> obstacle(AssignedTask task) {
     return options(task).entrySet().stream()
         .flatMap(
@@ -85,7 +87,7 @@ record SharedContainers(Engine engine) {
         .map(SharedContainers::waiting);
   }
 
-  /** Returns the task's options, with a container in the place of each service. */
+  /** Returns the task's options, with each service replaced by the ID of one of its containers. */
   Map<ContainerOption, String> resolved(AssignedTask task) {
     Map<ContainerOption, String> resolved = new EnumMap<>(ContainerOption.class);
     options(task)
@@ -100,7 +102,7 @@ record SharedContainers(Engine engine) {
     return resolved;
   }
 
-  /** Returns the containers whose volumes the task gets. */
+  /** Returns the containers whose volumes the task mounts. */
   List<String> volumesFrom(AssignedTask task) {
     return CONTAINER
         .matcher(resolved(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
@@ -109,7 +111,7 @@ record SharedContainers(Engine engine) {
         .toList();
   }
 
-  /** Whether a container in whose namespace this one lives has ended since, which cuts it off. */
+  /** Whether a container whose namespace this one joined has since stopped or restarted. */
   boolean isLeftBehind(AssignedTask task, ContainerView container) {
     return follows(task)
         && Stream.of(container.labels().getOrDefault(TaskLabels.NAMESPACES, "").split(",", -1))
@@ -119,8 +121,8 @@ record SharedContainers(Engine engine) {
   }
 
   /**
-   * A container that was started again has new namespaces. A start in the future only shows that
-   * the clock was set back.
+   * Whether the container has run without a restart, which creates new namespaces, since the given
+   * time. A start time in the future only means that the clock was set back.
    */
   private static boolean runsSince(ContainerView container, @Nullable Instant time) {
     Instant started = container.startedAt();
@@ -131,7 +133,10 @@ record SharedContainers(Engine engine) {
             || started.isAfter(Instant.now()));
   }
 
-  /** A task outlives a plain container that its spec names, as nothing may bring that back. */
+  /**
+   * Whether the spec names the container directly, not through a service. The task is not stopped
+   * when such a container ends, because nothing would replace that container.
+   */
   private static boolean isNamed(AssignedTask task, String container) {
     return declared(task).containsValue("container:" + container);
   }
@@ -141,7 +146,7 @@ record SharedContainers(Engine engine) {
         .orElseThrow(() -> EngineException.unavailable(waiting(service)));
   }
 
-  /** A container that has ended still has its volumes. */
+  /** Finds a container of the service on this node. For volumes, a stopped one will do. */
   private Optional<String> find(AssignedTask task, ContainerOption option, String service) {
     return engine
         .list(Map.of(TaskLabels.SERVICE_NAME, service, TaskLabels.NODE_ID, task.nodeId().value()))

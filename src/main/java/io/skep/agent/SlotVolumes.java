@@ -18,14 +18,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a task the {@link AnonymousVolumes} of its slot. Blocks. */
+/**
+ * Gives a task's anonymous volumes stable names, so that the next task in the same slot (replica of
+ * the service) gets the same data. See {@link AnonymousVolumes}. Blocks.
+ */
 record SlotVolumes(Engine engine) {
-  /** Whether the task's slot keeps them. The command of {@code skep run} gets empty ones. */
+  /** Whether the task's anonymous volumes are kept. A {@code skep run} task gets empty ones. */
   static boolean areKept(AssignedTask task) {
     return !OneOff.is(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
   }
 
-  /** Returns the mounts with a name for each anonymous volume, and with those of the image. */
+  /** Returns the mounts plus the image's volumes, with a name for each anonymous volume. */
   @Nullable List<Mount> named(AssignedTask task, @Nullable List<Mount> given) {
     if (!areKept(task)) {
       return given;
@@ -48,6 +51,7 @@ record SlotVolumes(Engine engine) {
 
   private Mount named(AssignedTask task, Mount mount) {
     String target = AnonymousVolumes.clean(mount.target());
+    // Adopted volumes are those of earlier containers, which a service label assigns to the slot.
     List<String> adopted =
         AnonymousVolumes.adopted(task.serviceLabels()).stream()
             .filter(each -> each.slot() == task.slot() && each.target().equals(target))
@@ -88,14 +92,17 @@ record SlotVolumes(Engine engine) {
         .withVolumeLabels(labels);
   }
 
-  /** A recorded volume stays the slot's even while it is missing, so that the gate judges it. */
+  /**
+   * Whether the leader has a record of the volume. A recorded volume is chosen even if it is
+   * missing, so that the check before the start detects the loss.
+   */
   private static boolean isRecorded(AssignedTask task, String volume) {
     return Stream.ofNullable(task.met().localVolumes())
         .flatMap(List::stream)
         .anyMatch(it -> it.name().equals(volume));
   }
 
-  /** Returns the names of those that the task's container writes to. */
+  /** Returns the names of the kept anonymous volumes that the task's container writes to. */
   List<String> of(AssignedTask task) {
     return !areKept(task)
         ? List.of()

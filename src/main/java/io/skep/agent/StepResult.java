@@ -5,18 +5,17 @@ import io.skep.model.spec.TaskStatus;
 import java.util.List;
 
 /**
- * The result of a step: the states that the task went through, in order; empty if nothing changed.
+ * The result of one step of a task, such as creating or starting its container. Failures that may
+ * be temporary are thrown as {@link EngineException} instead.
  *
- * <p>Failures that may be temporary are thrown as {@link EngineException} instead.
- *
- * @param unhealthy whether to stop the container because its health check failed
- * @param waitsFor what the task waits for now; empty if nothing, or if only the leader knows
+ * @param statuses the states that the task went through, in order; empty if nothing changed
+ * @param unhealthy whether the container must be stopped; see {@link #UNHEALTHY}
+ * @param waitsFor what the task is waiting for; empty if nothing, or if only the leader knows
  */
 record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitsFor) {
-  /** Nothing has changed. */
   static final StepResult NOTHING = new StepResult(List.of(), false, "");
 
-  /** The container runs, but must be stopped because its health check failed, or it is cut off. */
+  /** The container must be stopped: it is unhealthy, or has lost a namespace that it shares. */
   static final StepResult UNHEALTHY = new StepResult(List.of(), true, "");
 
   StepResult {

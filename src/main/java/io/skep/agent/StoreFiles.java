@@ -35,7 +35,7 @@ final class StoreFiles {
   /** The new content of each file that is out of date; empty if it is to be deleted. */
   private final Map<String, Optional<byte[]>> unwritten = new ConcurrentHashMap<>();
 
-  /** Keep {@link #catchUp} from overwriting a newer version, while other files sync in parallel. */
+  /** Striped locks, which keep {@link #catchUp} from overwriting a newer version of a file. */
   private final List<ReentrantLock> locks = Stream.generate(ReentrantLock::new).limit(64).toList();
 
   private final AtomicBoolean failing = new AtomicBoolean();
@@ -80,7 +80,7 @@ final class StoreFiles {
       unwritten.put(name, content);
       String error = "cannot write to " + folder + ": " + reason(e);
       if (failing.compareAndSet(false, true)) {
-        // A node that stops interrupts its writes, which says nothing about the disk.
+        // A stopping node interrupts its writes, which is no disk failure.
         LOG.atLevel(e instanceof ClosedByInterruptException ? Level.DEBUG : Level.ERROR)
             .log("{}; until that works again, this node stops tasks but starts none", error);
         retry.run();
@@ -91,11 +91,11 @@ final class StoreFiles {
     }
   }
 
-  /** Writes the changes that the disk has refused; returns whether it accepts them again. */
+  /** Retries the failed changes; returns whether the disk accepts writes again. */
   boolean catchUp() {
     try {
       flush();
-      // The changes may have been deletions, which succeed on a full disk.
+      // Test a real write, because the changes may all be deletions, which succeed on a full disk.
       apply(PROBE, Optional.of(new byte[1]));
       apply(PROBE, Optional.empty());
     } catch (IOException e) {
@@ -152,7 +152,7 @@ final class StoreFiles {
     }
   }
 
-  /** The system's error without the file's name, so that it is the same for every attempt. */
+  /** Returns the error without the file name, so that it is the same for every attempt. */
   private static String reason(IOException e) {
     String reason = e instanceof FileSystemException named ? named.getReason() : e.getMessage();
     return Objects.requireNonNullElse(reason, e.getClass().getSimpleName());

@@ -10,18 +10,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** The agent's behavior while its store is read: all messages wait. */
+/** The agent actor's initial behavior, which stashes all messages until its local store is read. */
 final class StoreLoading {
   private static final int STASH = 10_000;
 
   private StoreLoading() {}
 
-  /**
-   * Returns the behavior, which fails if the store cannot be read.
-   *
-   * @param start returns the behavior that gets the messages
-   * @param stopped runs if the actor stops before that
-   */
+  /** Continues with {@code start} once the store is read; fails if it cannot be read. */
   static Behavior<AgentMessage> then(
       CompletionStage<TaskStore.Contents> contents,
       BiFunction<TaskStore.Contents, TimerScheduler<AgentMessage>, Behavior<AgentMessage>> start,

@@ -7,7 +7,7 @@ import io.skep.protocol.TaskReport;
 import java.util.List;
 
 /**
- * A task in the agent's store.
+ * A task in the agent's local store.
  *
  * @param status the last status that the agent observed
  * @param unreported reports that the managers may not have stored yet
@@ -20,7 +20,6 @@ record StoredTask(
     unreported = List.copyOf(unreported);
   }
 
-  /** Creates the entry of a newly assigned task. */
   static StoredTask fresh(AssignedTask task) {
     return new StoredTask(task, task.status(), List.of(), false);
   }

@@ -38,14 +38,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one task to its desired state, one step at a time.
+ * The actor that brings one task to its desired state, one step at a time.
  *
- * <p>A new state is written to the store before it is reported. If the engine does not answer, the
- * step is retried with exponential backoff; the steps of {@link TaskWork} are safe to repeat.
+ * <p>A new state is written to the local store before it is reported. If the Docker Engine does not
+ * respond, the step is retried with exponential backoff; the steps of {@link TaskWork} are safe to
+ * repeat.
  *
- * <p>A store that cannot be written delays only the creation and the start of a container. It may
- * then miss the end of a task, so a task that is read from it starts only once the managers have
- * assigned it again.
+ * <p>If the store cannot be written, only creating and starting the container are delayed. The
+ * store may then miss that a task has ended, so a task that is loaded from it starts only once the
+ * managers have assigned it again.
  */
 final class TaskController extends AbstractBehavior<TaskMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskController.class);
@@ -60,16 +61,15 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   /** The desired state has changed and is not in the store yet. */
   private boolean unsaved;
 
-  /** The last state that has reached the disk. */
   private TaskState onDisk;
 
-  /** Why the last write has not reached the disk. */
+  /** The error of the last write to the store; empty if it succeeded. */
   private Optional<String> diskError = Optional.empty();
 
   /** The managers have assigned the task since the daemon started. */
   private boolean confirmed;
 
-  /** A step is under way. */
+  /** A step or a write is in progress. */
   private boolean busy;
 
   /** The container may have changed since it was last inspected. */
@@ -78,13 +78,13 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   /** A step failed, and its retry is scheduled. */
   private boolean pausing;
 
-  /** The container is not wanted any more. Read by steps that are queued for the engine. */
+  /** The container is no longer desired. Read by steps that are queued for the engine. */
   private final AtomicBoolean dismissed = new AtomicBoolean();
 
   private boolean pulled;
   private Optional<String> pullError = Optional.empty();
 
-  /** The error of the last step, so that a series of equal ones is logged once. */
+  /** The error of the last step, so that a repeated error is logged once. */
   private String lastError = "";
 
   private boolean stoppingUnhealthy;
@@ -113,11 +113,10 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     }
   }
 
-  /** Where the task comes from. */
   enum Origin {
-    /** The managers have assigned it to this run of the daemon. */
+    /** The managers have assigned the task since the daemon started. */
     MANAGERS,
-    /** An earlier run of the daemon has stored it. */
+    /** An earlier run of the daemon stored the task. */
     DISK
   }
 
@@ -163,7 +162,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     if (DriverValues.failure(message.task()).isPresent()) {
       pulling.cancel(false);
     }
-    // A start may have waited for the drivers. If its files are restored, a LOOK follows.
+    // Retry a start that waited for secret drivers. If secret files are being restored, an INSPECT
+    // signal follows.
     due |=
         DriverValues.failure(message.task()).isPresent()
             || !message.task().met().payloads().isEmpty();
@@ -227,7 +227,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     return this;
   }
 
-  /** Does the next step unless one is under way. */
+  /** Starts the next step, unless one is in progress or a retry is scheduled. */
   private void advance() {
     wait.at(awaited());
     if (busy || pausing) {
@@ -261,7 +261,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     }
   }
 
-  /** Says why the task does not start, and writes it again after a pause. */
+  /** Reports that the task waits for the disk, and retries the write after a delay. */
   private void awaitDisk() {
     record = wait.sayAtOnce(record, diskError.map(TaskStatus.AWAITS_DISK::concat).orElse(""));
     unsaved = true;
@@ -274,7 +274,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     timers.startSingleTimer(Word.RETRY, Word.RETRY, backoff.next());
   }
 
-  /** The step that the managers wait for; none once they have deleted the task. */
+  /** Returns the step that the managers are waiting for; none once the task is deleted or over. */
   private TaskPlan awaited() {
     if (dropped || record.state().isTerminal()) {
       return new TaskPlan.Rest();
@@ -375,7 +375,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private Behavior<TaskMessage> onPulled(Pulled message) {
-    // Not an error yet: the image may be on the node. If it is not, creating the container fails.
+    // A failed pull is no error yet: the image may be on the node. If not, the create step fails.
     pullError = message.trouble();
     wait.over();
     busy = false;
@@ -395,7 +395,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       wait.because(result.waitsFor());
     }
     if (result.unhealthy() && record.status().runsWell() && TaskWork.isConnected(record.task())) {
-      // The managers learn of it first, so that other tasks get the new connections.
+      // Report before stopping the container, so that other tasks get the new connections.
       write(List.of(steps.statuses().waiting(record.status(), TaskStatus.UNHEALTHY)));
     } else if (result.unhealthy()) {
       stopUnhealthy();

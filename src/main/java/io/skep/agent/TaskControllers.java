@@ -25,7 +25,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The controllers of an agent's tasks. Not thread-safe; used by the agent's actor only. */
+/**
+ * Starts the controller actors of an agent's tasks, one per task, and routes messages to them. Not
+ * thread-safe; used by the agent's actor only.
+ */
 final class TaskControllers {
   private static final Logger LOG = LoggerFactory.getLogger(TaskControllers.class);
 
@@ -70,8 +73,8 @@ final class TaskControllers {
   }
 
   /**
-   * For a task that already has a container, managers send secrets and configs only if the node
-   * reported them as lost.
+   * Whether the assignment resends secrets and configs for an existing container. The managers do
+   * that only if the node reported the files as lost.
    */
   private static boolean isRestored(AssignedTask task) {
     TaskState state = task.status().state();
@@ -91,7 +94,6 @@ final class TaskControllers {
     return steps.outputs().answer(question);
   }
 
-  /** Pulls an image for tasks that are still to come. */
   CompletableFuture<AgentAnswer> pullAhead(AgentQuestion.PullImage question) {
     return steps.images().answer(question);
   }
@@ -114,7 +116,7 @@ final class TaskControllers {
     }
   }
 
-  /** Passes on an event of a task's container. Others may live in its namespaces. */
+  /** Forwards a container event, and wakes the tasks that may share that container's namespaces. */
   void happened(TaskId id, Word word) {
     tell(id, word);
     followers.forEach(follower -> tell(follower, Word.LOOK));
@@ -139,12 +141,7 @@ final class TaskControllers {
     Set.copyOf(tasks.keySet()).stream().filter(which).forEach(id -> tell(id, message));
   }
 
-  /**
-   * Passes the current state of the containers on to the controllers.
-   *
-   * @param allKnown whether the managers have sent the full list of this node's tasks. Only then
-   *     are containers of unknown tasks removed
-   */
+  /** Passes on the containers' states. Removes unknown ones only if the task list is complete. */
   void listed(List<ContainerSummary> containers, boolean allKnown) {
     Set<TaskId> running = new HashSet<>();
     Set<TaskId> stopped = new HashSet<>();
@@ -163,7 +160,6 @@ final class TaskControllers {
     tellAll(id -> !running.contains(id) && !stopped.contains(id), Word.ABSENT);
   }
 
-  /** Forgets a task that has been removed. */
   void forget(TaskId task) {
     tasks.remove(task);
     followers.remove(task);

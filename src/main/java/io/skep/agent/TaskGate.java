@@ -36,15 +36,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Leads a task through the {@link VolumeGate}, and says what it waits for there. Blocks. */
+/**
+ * Checks a task's local volumes with the {@link VolumeGate}, and turns the result into a wait
+ * message. The gate holds a container back if a volume has lost its data, or if another instance of
+ * the same program writes to it. A one-off task is one of {@code skep run}. Blocks.
+ */
 record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
-  /** Returns what the task must wait for before its container is created; empty if nothing. */
+  /** Returns why the task's container must not be created yet; empty if it may be. */
   Optional<String> beforeCreate(AssignedTask task) {
     try {
       Request request = request(task);
       Optional<? extends Obstacle> obstacle = gate.beforeCreate(request);
       if (obstacle.isEmpty() && OneOff.is(task.serviceId()) && engine.hasVolumes()) {
-        obstacle = gate.secondWriter(request); // Its client is told before it attaches.
+        // Check this early, so that the skep run client gets the error before it attaches.
+        obstacle = gate.secondWriter(request);
       }
       return obstacle.map(it -> words(task, request, it));
     } catch (IOException e) {
@@ -52,7 +57,7 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
     }
   }
 
-  /** Runs a step that may start the task's container, or says why it must wait. */
+  /** Runs a step that may start the container, or passes the reason to wait to {@code onWait}. */
   <T> T start(AssignedTask task, Supplier<T> step, Function<String, T> waiting) {
     try {
       Request request = request(task);
@@ -118,7 +123,7 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
         expected);
   }
 
-  /** Creates recorded volumes whose files are on a device, as those show only once they exist. */
+  /** Creates the expected volumes that mount a device, whose files are visible only afterwards. */
   private void createWithOptions(
       AssignedTask task, ContainerSpec spec, List<ExpectedVolume> expected) {
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
@@ -143,8 +148,10 @@ record TaskGate(Engine engine, VolumeGate gate, VolumeDisk disk) {
   }
 
   /**
-   * Returns what is expected of a task in a swarm below format 5, whose leader names only homes.
-   * One required volume with files shows that the disk is the same; the others may have been empty.
+   * Derives the expected volumes in a swarm whose storage format is below 5. Its leader sends only
+   * "homes", the mount sources whose data it believes to be on this host. If one required volume
+   * has files, the disk is the same, so the others are not required: they may always have been
+   * empty.
    */
   private List<ExpectedVolume> fromHomes(AssignedTask task, ContainerSpec spec, boolean hasNamed)
       throws IOException {

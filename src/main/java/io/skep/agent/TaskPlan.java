@@ -28,7 +28,6 @@ sealed interface TaskPlan {
   /** Stop the container; the task is then SHUTDOWN. */
   record ShutDown() implements TaskPlan {}
 
-  /** Returns the next step of a task. */
   static TaskPlan next(TaskState desired, TaskState reached) {
     if (reached.isTerminal()) {
       return new Rest();

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What an agent knows of a task. Its state only moves forward.
+ * The agent's immutable in-memory state of a task. The task's state only moves forward.
  *
- * @param unreported the latest reports that the managers may not have stored yet, a limited number
- * @param awaitsAuth whether the credentials for the image were lost in a restart of the daemon, so
- *     that the image cannot be pulled until the managers assign the task again
+ * @param unreported the latest reports that the managers may not have stored yet
+ * @param awaitsAuth whether registry credentials, secrets or configs were lost in a restart of the
+ *     daemon, so that the task cannot be prepared until the managers assign it again
  */
 record TaskRecord(
     AssignedTask task, TaskStatus status, List<TaskReport> unreported, boolean awaitsAuth) {
@@ -39,7 +39,7 @@ record TaskRecord(
     return status.namesContainer();
   }
 
-  /** Whether its container is still to be created with secrets or configs that were lost. */
+  /** Whether creating the container, which cluster volumes defer, needs lost secrets or configs. */
   boolean awaitsPayloads() {
     return awaitsAuth && !task.met().volumes().isEmpty() && !hasContainer();
   }
@@ -52,8 +52,8 @@ record TaskRecord(
   }
 
   /**
-   * Returns the report that an assignment shows the managers to have lost, as after a restore. They
-   * would wait for it for ever.
+   * Returns a report to send again if the assignment shows that the managers have lost it, as after
+   * a restore from a backup. They would otherwise wait for it forever.
    */
   List<TaskReport> lostBy(AssignedTask order) {
     TaskState known = Objects.requireNonNullElse(order.status().state(), TaskState.NEW);
@@ -62,7 +62,7 @@ record TaskRecord(
         : List.of();
   }
 
-  /** Returns reports for those statuses that differ from what is known. */
+  /** Returns a report for each status that differs from the current one. */
   List<TaskReport> news(List<TaskStatus> seen) {
     return seen.stream()
         .filter(this::isNew)
@@ -75,7 +75,7 @@ record TaskRecord(
     if (state().isTerminal()) {
       return false;
     }
-    // A remark lasts until the task gets on. Each inspection would otherwise take it back.
+    // Keep a wait message until the task advances; otherwise each inspection would clear it.
     boolean sameError =
         Objects.equals(seen.err(), status.err()) || (seen.err() == null && status.isWaiting());
     return to.isAfter(state())

@@ -5,17 +5,17 @@ import io.skep.model.spec.TaskStatus;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Remembers how the start of a task has differed from the usual one, for its status message. */
+/** Remembers anything unusual about how a task was started, to append to its status message. */
 final class TaskRemarks {
   private final Map<TaskId, String> withoutRegistry = new ConcurrentHashMap<>();
   private final Map<TaskId, String> notReused = new ConcurrentHashMap<>();
 
-  /** The task has the image that was on the node, which may be older than the registry's. */
+  /** Records that the task uses the node's cached image, which may be older than the registry's. */
   void withoutRegistry(TaskId task, String why) {
     withoutRegistry.put(task, " (the registry " + why + ": with the image that was on the node)");
   }
 
-  /** The task was to reuse the container of its slot's previous task, and has a new one. */
+  /** Records that the task got a new container instead of reusing that of its predecessor. */
   void notReused(TaskId task, String why) {
     notReused.put(task, " (" + TaskStatus.NEW_CONTAINER + why + ")");
   }

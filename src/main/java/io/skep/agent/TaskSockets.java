@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each task that mounts Docker's socket a socket of the swarm's API in its place. As no other
- * task has the same one, it tells the API who the client is.
+ * Gives each task that mounts Docker's socket its own socket of the swarm's API instead. No other
+ * task has the same socket, so it identifies the client to the API.
  */
 final class TaskSockets {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
@@ -29,7 +29,7 @@ final class TaskSockets {
   private final MemoryFolder memory;
   private final @Nullable ApiSockets api;
 
-  /** With null for the API, tasks get their mounts as written. */
+  /** If {@code api} is null, tasks get the mounts of their spec unchanged. */
   TaskSockets(MemoryFolder memory, @Nullable ApiSockets api) {
     this.memory = memory;
     this.api = api;
@@ -81,7 +81,7 @@ final class TaskSockets {
     }
   }
 
-  /** Serves the sockets that an earlier daemon gave to these tasks, and deletes all others. */
+  /** Reopens the sockets that these tasks had before a daemon restart, and deletes all others. */
   void resume(List<AssignedTask> tasks) {
     if (api == null) {
       return;
@@ -105,7 +105,7 @@ final class TaskSockets {
     delete(task.id().value());
   }
 
-  /** Lets a reused container find this task's socket in the folder of its first task. */
+  /** Links the directory that a reused container mounts, its original task's, to this task's. */
   void inherit(AssignedTask task, String firstTask) {
     delete(firstTask);
     memory.link(firstTask, task.id().value());

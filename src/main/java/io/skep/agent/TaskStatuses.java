@@ -29,7 +29,7 @@ final class TaskStatuses {
     return reached(state, message, null, container);
   }
 
-  /** The container is created. The status includes its id, so that clients can find it. */
+  /** The container is created. The status includes its ID, so that clients can find it. */
   TaskStatus prepared(String container, String without) {
     return reached(
         TaskState.READY, "prepared" + without, null, new ContainerStatus(container, 0, 0));
@@ -39,9 +39,7 @@ final class TaskStatuses {
     return reached(TaskState.STARTING, message, null, container.status());
   }
 
-  /**
-   * The container runs; {@code without} is appended to the message and names unsupported features.
-   */
+  /** The container runs; {@code suffix} is appended to the message, as for unsupported features. */
   TaskStatus running(ContainerView container, String without) {
     List<PortConfig> ports = container.hostPorts();
     return new TaskStatus(
@@ -53,12 +51,12 @@ final class TaskStatuses {
         ports.isEmpty() ? NO_PORTS : new PortStatus(ports));
   }
 
-  /** The task stays as it is, for this reason. */
+  /** Returns the same state with the reason for the wait as its error. */
   TaskStatus waiting(TaskStatus now, String why) {
     return now.withError(clock.instant(), why);
   }
 
-  /** Puts the reason why the pull failed into a status that says only that the image is missing. */
+  /** Adds the pull error to a status that only says that the image is missing. */
   TaskStatus afterFailedPull(TaskStatus status, String image, String pullError) {
     String error = status.err();
     return status.state() == TaskState.REJECTED
@@ -77,7 +75,7 @@ final class TaskStatuses {
         TaskState.SHUTDOWN, "shutdown", null, container.map(ContainerView::status).orElse(null));
   }
 
-  /** The task can never run; {@code message} is that of the step in which this was found. */
+  /** The task can never run; {@code message} names the step that failed. */
   TaskStatus rejected(String message, String error) {
     return reached(TaskState.REJECTED, message, error, NO_CONTAINER);
   }
@@ -95,10 +93,7 @@ final class TaskStatuses {
         container.map(ContainerView::status).orElse(NO_CONTAINER));
   }
 
-  /**
-   * The container was stopped by a user, or because its engine or host stopped. So the task has
-   * failed, whatever the exit code is.
-   */
+  /** A user or an engine or host shutdown stopped the container: a failure with any exit code. */
   TaskStatus interrupted(ContainerView container) {
     long code = container.exitCode();
     String words = code == 0 ? "task: ended from outside" : exit(code, "");

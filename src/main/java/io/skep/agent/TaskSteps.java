@@ -39,7 +39,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the steps of {@link TaskWork} outside of the actors' threads, each with a deadline. */
+/**
+ * Runs the blocking steps of {@link TaskWork}, such as creating or stopping a container, off the
+ * actors' threads and with timeouts. Each step completes with a message for the task's controller.
+ */
 final class TaskSteps {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSteps.class);
   private static final Duration SLACK = Duration.ofSeconds(30);
@@ -128,7 +131,7 @@ final class TaskSteps {
     return earlier;
   }
 
-  /** Answers what the host has. */
+  /** Answers the leader's query for this host's volumes, paths, containers and ports. */
   CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
     return calls.run(
         settings.call(),
@@ -138,13 +141,13 @@ final class TaskSteps {
         });
   }
 
-  /** Answers what the host has of its recorded volumes. */
+  /** Answers the leader's query for the state of the local volumes that it has on record. */
   CompletableFuture<AgentAnswer> check(AgentQuestion.CheckVolumes asked) {
     return calls.run(
         settings.call(), () -> new AgentAnswer.VolumesFound(data.check(asked.volumes())));
   }
 
-  /** Stops or starts a container of a Compose project. Its grace period is not known here. */
+  /** Stops or starts a Compose container. The timeout is long, as its grace period is unknown. */
   CompletableFuture<AgentAnswer> change(AgentQuestion.ChangeContainer order) {
     return calls.runLong(Duration.ofHours(1), () -> projects.change(order));
   }
@@ -153,7 +156,7 @@ final class TaskSteps {
     return settings.patience();
   }
 
-  /** Stops the containers that former nodes have left on this host; the next sweep tries again. */
+  /** Stops containers left by this host's former nodes; the next periodic listing retries. */
   void stopFormerContainers() {
     var _ = calls.run(settings.call(), earlier::stopFormer);
   }
@@ -162,7 +165,7 @@ final class TaskSteps {
     return new Backoff(settings.retryFirst(), settings.retryMost());
   }
 
-  /** Writes the task to the store; the reports are sent after that, even if it fails. */
+  /** Writes the task to the store. The reports are sent afterwards, even if the write fails. */
   CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> fresh) {
     if (fresh.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
       outputs.failed(stored.task(), stored.status());
@@ -197,8 +200,8 @@ final class TaskSteps {
   }
 
   /**
-   * Removes all networks that were created for tasks, and what connects them to other nodes.
-   * Without its engine, the node still clears the kernel.
+   * Removes all networks that were created for tasks, and their links to other nodes. The kernel is
+   * cleaned up even if the engine is unreachable.
    */
   CompletableFuture<Boolean> leaveNetworks() {
     return calls.run(
@@ -229,9 +232,7 @@ final class TaskSteps {
     return calls.free(() -> store.read(task));
   }
 
-  /**
-   * Pulls the image if needed. Cancelling does not stop the pull, as other tasks may wait for it.
-   */
+  /** Pulls the image if needed. Cancelling does not stop the pull, which other tasks may share. */
   CompletableFuture<TaskMessage> pull(AssignedTask task) {
     Optional<PinnedImage> pinned = PinnedImage.in(task.spec());
     if (pinned.isPresent()) {
@@ -255,7 +256,7 @@ final class TaskSteps {
         .copy();
   }
 
-  /** Pulls the image, but uses the one on the node if the registry does not answer. */
+  /** Pulls the image, but uses the one on the node if the registry does not respond. */
   private CompletableFuture<Optional<String>> fetched(AssignedTask task) {
     ImagePuller.Fetch fetch = images.fetch(task);
     return fetch
@@ -268,10 +269,7 @@ final class TaskSteps {
         .thenCompose(settled -> settled ? UNANSWERED : fetch.done());
   }
 
-  /**
-   * Creates the container, unless {@code dismissed} is true by the time the call reaches the
-   * engine.
-   */
+  /** Creates the container, unless the task is cancelled while the call waits in the queue. */
   CompletableFuture<TaskMessage> create(AssignedTask task, BooleanSupplier dismissed) {
     return calls.run(
         settings.call(),
@@ -287,10 +285,7 @@ final class TaskSteps {
         });
   }
 
-  /**
-   * Starts the container, unless {@code dismissed} is true by the time the call reaches the engine,
-   * or an earlier container is in its way.
-   */
+  /** Starts the container, unless cancelled, or blocked by another container or a volume check. */
   CompletableFuture<TaskMessage> start(
       AssignedTask task, TaskStatus last, BooleanSupplier dismissed) {
     Callable<TaskMessage> step =
@@ -309,10 +304,11 @@ final class TaskSteps {
         };
     return ContainerRequest.ingressPorts(task).isEmpty()
         ? calls.run(settings.call(), step)
-        : calls.runLong(settings.call(), step); // It may wait for its ports.
+        // The start may wait until the container listens on its published ports.
+        : calls.runLong(settings.call(), step);
   }
 
-  /** The command of {@code skep run} is rejected at the gate, as a person is waiting for it. */
+  /** Blocks a task that failed a volume check; rejects it if a {@code skep run} user is waiting. */
   private TaskMessage held(AssignedTask task, String step, String why) {
     return OneOff.is(task.serviceId())
         ? new Done(StepResult.of(statuses().rejected(step, "refused instead of " + why)))
@@ -323,10 +319,7 @@ final class TaskSteps {
     return quick(() -> work.look(task, last));
   }
 
-  /**
-   * Cleans up after a task that has ended: stops its container if it runs again, or deletes its
-   * files if the container is gone.
-   */
+  /** For an ended task: stops its container if it runs again, or deletes its files if removed. */
   CompletableFuture<TaskMessage> afterEnd(AssignedTask task, Word seen) {
     return seen == Word.RUNS ? shutDown(task) : quick(() -> work.clear(task));
   }

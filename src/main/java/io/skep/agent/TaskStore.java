@@ -56,7 +56,8 @@ final class TaskStore {
    * The contents of the store.
    *
    * @param unreadable files that could not be parsed, with the reason
-   * @param term the highest term of a leader that this node has obeyed
+   * @param term the highest Raft term from which this node has accepted assignments
+   * @param obeyed the position of the leader's event log at the last accepted assignments
    * @param lacking tasks with a container whose secrets and configs are no longer in memory
    */
   record Contents(
@@ -122,7 +123,7 @@ final class TaskStore {
     }
   }
 
-  /** Reads what a restore has noted; nothing if this node does not come from one. */
+  /** Reads the node IDs that a restore from a backup left; NONE if this node was not restored. */
   FormerNodes readFormerNodes(List<String> unreadable) {
     try {
       byte[] content = files.read(FormerNodes.FILE).orElse(null);
@@ -138,7 +139,7 @@ final class TaskStore {
         new String(files.read(OBEYED).orElse(new byte[0]), StandardCharsets.UTF_8));
   }
 
-  /** A damaged file counts as none, since the engine gives a new description. */
+  /** Treats a damaged file as missing, because the engine supplies a new description. */
   private Optional<NodeDescription> readDescription() throws IOException {
     try {
       byte[] content = files.read(DESCRIPTION).orElse(new byte[0]);
@@ -157,7 +158,6 @@ final class TaskStore {
     files.write(OBEYED, obeyed.text().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Stores the highest term of a leader that this node has obeyed. */
   void writeTerm(long term) {
     files.write(TERM, Long.toString(term).getBytes(StandardCharsets.UTF_8));
   }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Expands the templates in a task's spec, and those in its secrets and configs. */
+/** Expands the Go templates in a task's spec, and those in its secrets and configs. */
 final class TaskTemplates {
   private TaskTemplates() {}
 
@@ -49,8 +49,7 @@ final class TaskTemplates {
    * Returns the contents of the file for a secret or config.
    *
    * @param expanded the task's spec with its templates expanded
-   * @param named by kind, {@code secret} or {@code config}: finds the payload for the name of a
-   *     file
+   * @param named for {@code secret} and {@code config}, a function from target name to content
    * @throws TemplateException if the payload is a template that cannot be expanded
    */
   static byte[] payload(

@@ -27,7 +27,7 @@ final class TaskValidation {
       return Optional.of(e.words());
     }
     if (ClusterMount.of(task.spec()).size() != task.met().volumes().size()) {
-      // The leader that has assigned it is of a release without cluster volumes.
+      // The leader that assigned the task runs an older release without cluster volumes.
       return Optional.of("invalid mount type: cluster");
     }
     return mounts(expanded).stream().map(TaskValidation::of).flatMap(Optional::stream).findFirst();

@@ -12,15 +12,16 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Reports what one task waits for, as its error in the state that it has. Such a remark is not
- * stored first, as no step depends on it. Each becomes an event, so the pause between two remarks
- * about the same step doubles. Not thread-safe; used by the task's controller only.
+ * Reports what a slow or blocked task is waiting for, as the error in its current state. These
+ * reports are not stored locally first, because no step depends on them. Each becomes an event in
+ * the swarm's log, so the interval between reports about the same step doubles. Not thread-safe;
+ * used by the task's controller only.
  */
 final class TaskWait {
   private static final Overdue OVERDUE = new Overdue();
   private static final int MOST_AT_ONCE = 3;
 
-  /** With the daemon's settings, remarks are then 21 minutes apart. */
+  /** With the default settings, reports are then 21 minutes apart. */
   private static final int MOST_DOUBLINGS = 8;
 
   private final TimerScheduler<TaskMessage> timers;
@@ -31,7 +32,7 @@ final class TaskWait {
   private Optional<String> reason = Optional.empty();
   private int remarks;
 
-  /** Creates it for a task that says nothing during the first {@code patience} of a wait. */
+  /** The {@code initialDelay} is how long a wait lasts before it is first reported. */
   TaskWait(
       TimerScheduler<TaskMessage> timers,
       ActorRef<AgentMessage> agent,
@@ -43,7 +44,7 @@ final class TaskWait {
     this.patience = patience;
   }
 
-  /** Notes the present step. The way to running is one wait, and the stop is another. */
+  /** Records the current step. All steps up to RUNNING share one timer; the stop restarts it. */
   void at(TaskPlan present) {
     if (present.equals(step)) {
       return;
@@ -58,28 +59,26 @@ final class TaskWait {
     }
   }
 
-  /** Notes what the last attempt has found; an empty text if only the leader knows. */
+  /** Records why the last attempt could not proceed; an empty string if only the leader knows. */
   void because(String found) {
     reason = Optional.of(found);
   }
 
-  /** Notes that the last attempt has failed with this error. */
   void failed(TaskRecord record, boolean pulled, String error) {
     because(WaitMessages.of(record.task(), step, pulled) + ": " + error);
   }
 
-  /** Notes that the task has got past what it waited for, within the same step. */
   void over() {
     reason = Optional.empty();
   }
 
-  /** Reports a reason that is known to last, and returns the task with it. */
+  /** Reports a lasting reason immediately, a few times per step at most; returns the new record. */
   TaskRecord sayAtOnce(TaskRecord record, String found) {
     because(found);
     return remarks < MOST_AT_ONCE ? say(record, found) : record;
   }
 
-  /** Handles {@link Overdue}: reports the reason if it is new, and returns the task with it. */
+  /** Handles {@link Overdue}: reports the reason if it has changed, and returns the new record. */
   TaskRecord sayOverdue(TaskRecord record, boolean pulled) {
     TaskRecord told =
         say(record, reason.orElseGet(() -> WaitMessages.of(record.task(), step, pulled)));

@@ -33,18 +33,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that bring a task forward on an engine. Each step blocks, and first checks the current
- * state. So it can be interrupted and repeated without creating or starting a container twice.
+ * The steps that create, start, inspect, stop and remove a task's container on the Docker Engine.
+ * Each step blocks, and first checks the current state. So it can be interrupted and repeated
+ * without creating or starting a container twice.
  *
  * <p>Throws {@link EngineException} only if a retry may help.
  */
 final class TaskWork {
   static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
-  /** How the error of a task begins whose container the engine could not start. */
+  /** The prefix of a task's error if the engine could not start its container. */
   static final String START_FAILED = "starting container failed: ";
 
-  /** How long a container may take until it accepts connections, before it counts as running. */
+  /** How long to wait for a container to accept connections before it counts as running anyway. */
   private static final Duration LISTENING = Duration.ofSeconds(2);
 
   private final Engine engine;
@@ -74,12 +75,11 @@ final class TaskWork {
     return taskStatuses;
   }
 
-  /** Whether the image must be pulled before the container is created. */
   boolean needsPull(AssignedTask task) {
     return new KeptImage(engine, task).needsPull() && engine.inspect(task.name()).isEmpty();
   }
 
-  /** Whether the image is on the node and can be used, as the registry does not answer. */
+  /** For an unresponsive registry: returns whether the node has the image, and records its use. */
   boolean makesDoWithoutRegistry(AssignedTask task) {
     boolean here = engine.hasImage(image(task));
     if (here) {
@@ -88,28 +88,28 @@ final class TaskWork {
     return here;
   }
 
-  /** Takes note of a pull that has failed, in case the node has an image of that name. */
+  /** Remembers a refused login for the status message, in case the node's cached image is used. */
   void pullFailed(AssignedTask task, String answer) {
     if (PullFailure.ofAnswer(answer) == PullFailure.LOGIN_REFUSED) {
       remarks.withoutRegistry(task.id(), "refused the login");
     }
   }
 
-  /** Remarks to append to the task's status message; empty if there are none. */
+  /** Returns the text to append to the task's status message; empty if there is none. */
   private String remarks(AssignedTask task) {
     return UnsupportedFeatures.words(task, networks.trouble()) + remarks.of(task.id());
   }
 
   /**
-   * Creates the container. With cluster volumes that is left to {@link #start}, as the task before
-   * this one may still have them.
+   * Creates the container. With cluster volumes that is left to {@link #start}, because the
+   * previous task may still be using them.
    */
   StepResult create(AssignedTask task) {
     if (task.met().volumes().isEmpty() || DriverValues.failure(task).isPresent()) {
       return create(task, UnaryOperator.identity());
     }
     if (OneOff.is(task.serviceId())) {
-      // Its client attaches before the start, so it waits for its volumes here.
+      // The client of skep run attaches before the start, so wait for the volumes here.
       return volumes.create(task, completion -> create(task, completion), created -> created);
     }
     return StepResult.of(
@@ -139,7 +139,7 @@ final class TaskWork {
     return StepResult.of(taskStatuses.prepared(made, remarks(task)));
   }
 
-  /** Why a node that carries other networks cannot carry one of the task's; empty if it can. */
+  /** Returns why one of the task's overlay networks is unsupported while others are supported. */
   private Optional<String> obstacle(AssignedTask task) {
     return networks.trouble().isPresent()
         ? Optional.empty()
@@ -148,7 +148,7 @@ final class TaskWork {
             .findFirst();
   }
 
-  /** Tasks with a container whose secrets and configs were lost when the host restarted. */
+  /** Returns the tasks with a container whose secrets and configs were lost in a reboot. */
   List<TaskId> lacking(TaskStore.Contents contents) {
     return contents.tasks().stream()
         .filter(stored -> TaskRecord.of(stored).hasContainer())
@@ -163,11 +163,7 @@ final class TaskWork {
     return files.write(task, TaskTemplates.spec(task, spec(task)), engine::confinement);
   }
 
-  /**
-   * Starts the container unless it was started before, and returns its state.
-   *
-   * @param last the task's status so far
-   */
+  /** Starts the container unless it was started before, and returns its state. */
   StepResult start(AssignedTask task, TaskStatus last) {
     if (last.hasStartedContainer()) {
       Optional<ContainerView> found = engine.inspect(task.name());
@@ -222,7 +218,7 @@ final class TaskWork {
           throw EngineException.refused(failure.get());
         }
         if (files.lacks(task) && engine.confinement().selinux()) {
-          // The engine would mount empty directories in place of files that it is to label.
+          // With SELinux labelling, the engine would mount empty directories for the missing files.
           throw EngineException.refused(
               "its secrets and configs were lost when the host restarted");
         }
@@ -254,7 +250,7 @@ final class TaskWork {
     };
   }
 
-  /** Whether the task is in a network that spans the swarm. */
+  /** Whether the task uses an overlay network or the routing mesh. */
   static boolean isConnected(AssignedTask task) {
     return !task.met().overlays().isEmpty() || !ContainerRequest.ingressPorts(task).isEmpty();
   }
@@ -289,8 +285,8 @@ final class TaskWork {
   }
 
   /**
-   * Waits until a task without a health check accepts connections at its published ports. A running
-   * task gets some at once, and an update stops its predecessor.
+   * Waits until a task without a health check accepts connections on its published ports. As soon
+   * as it is reported as running, it gets traffic, and an update stops its predecessor.
    */
   private void awaitListening(AssignedTask task, ContainerView container) {
     Set<Integer> ports = new HashSet<>();
@@ -317,7 +313,7 @@ final class TaskWork {
     return StepResult.of(running(task, container), ended(container, "started"));
   }
 
-  /** Checks the state of a container that was running; {@code last} is its status so far. */
+  /** Inspects a container that was running, and returns any change since {@code lastStatus}. */
   StepResult look(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isEmpty()) {
@@ -343,7 +339,7 @@ final class TaskWork {
     };
   }
 
-  /** Returns the result for a container that has ended without ending its task. */
+  /** Returns the result if a user stopped or restarted the container and the task continues. */
   private Optional<StepResult> stoppedByUser(
       AssignedTask task, TaskStatus last, ContainerView ended) {
     return switch (UserStop.of(engine, task, last, ended)) {
@@ -373,7 +369,7 @@ final class TaskWork {
             .endedBy(Ending.of(Ending.Kind.REMOVED)));
   }
 
-  /** Stops a container that is unhealthy or cut off; {@code last} is its status so far. */
+  /** Stops a container that is unhealthy, or has lost a namespace that it shares with another. */
   StepResult stopUnhealthy(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
     boolean cutOff =
@@ -398,7 +394,7 @@ final class TaskWork {
             .endedBy(Ending.of(Ending.Kind.UNHEALTHY)));
   }
 
-  /** A container that was stopped from outside has failed, whatever its exit code is. */
+  /** Returns the final status. A container stopped externally has failed, even with exit code 0. */
   private TaskStatus ended(ContainerView container, String message) {
     Ending ending = new ContainerEnds(engine).of(container.id()).orElse(null);
     if (ending != null && ending.cameFromOutside()) {
@@ -447,7 +443,7 @@ final class TaskWork {
     return StepResult.NOTHING;
   }
 
-  /** Stops and removes all containers that carry the task's id, and deletes its files. */
+  /** Stops and removes all containers that carry the task's ID, and deletes its files. */
   void remove(AssignedTask task) {
     Map<String, @Nullable String> label = Map.of(TaskLabels.TASK_ID, task.id().value());
     for (ContainerSummary container : engine.list(label)) {
@@ -461,12 +457,11 @@ final class TaskWork {
     files.delete(task);
   }
 
-  /** The name of the task's image. */
   static String image(AssignedTask task) {
     return Objects.requireNonNullElse(spec(task).image(), "");
   }
 
-  /** How long the container may take to stop before it is killed. */
+  /** Returns how long the container may take to stop before it is killed. */
   static Duration grace(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     Long nanos = spec == null ? null : spec.stopGracePeriod();

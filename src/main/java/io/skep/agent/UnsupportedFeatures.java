@@ -12,11 +12,7 @@ import java.util.stream.Collectors;
 final class UnsupportedFeatures {
   private UnsupportedFeatures() {}
 
-  /**
-   * Text to append to a status message; empty if everything is supported.
-   *
-   * @param trouble why the node carries no networks of the swarm; empty if it does
-   */
+  /** Returns a suffix for the status message; empty if all that the task needs is supported. */
   static String words(AssignedTask task, Optional<String> trouble) {
     if (trouble.isEmpty()) {
       return "";

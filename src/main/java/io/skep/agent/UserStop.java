@@ -8,22 +8,19 @@ import io.skep.protocol.AssignedTask;
 import java.util.Objects;
 
 /**
- * Whether {@code docker stop} holds a task's container. Under Compose's rules it does until the
- * engine restarts, so that a backup tool can rely on it.
+ * Whether a user's {@code docker stop} keeps a task's container stopped without ending the task.
+ * For a service with Docker Compose semantics it does, until the engine restarts, so that a backup
+ * tool can rely on it.
  */
 enum UserStop {
-  /** The end of the container is that of its task. */
+  /** No such stop: the task ends with its container. */
   NONE,
-  /** The container stays stopped, and the task goes on. */
+  /** The container stays stopped, and the task continues. */
   LASTS,
-  /** The container has been started again meanwhile, as by {@code docker restart}. */
+  /** The container has been started again in the meantime, as by {@code docker restart}. */
   OVER;
 
-  /**
-   * Judges a container that was seen to have ended. Blocks.
-   *
-   * @param last the task's status so far, which remembers a stop when the engine has forgotten it
-   */
+  /** Classifies an exited container, by its last status if the engine forgot the cause. Blocks. */
   static UserStop of(Engine engine, AssignedTask task, TaskStatus last, ContainerView ended) {
     if (!task.met().asCompose()) {
       return NONE;
@@ -33,7 +30,7 @@ enum UserStop {
             .of(ended.id())
             .map(ending -> ending.kind() == Ending.Kind.STOPPED)
             .orElse(last.wasStoppedByUser());
-    // After another start, the engine's answer is about the next run.
+    // If the container was started again, the engine's answer above is about the new run.
     if (engine
         .inspect(ended.id())
         .filter(now -> !Objects.equals(now.startedAt(), ended.startedAt()))

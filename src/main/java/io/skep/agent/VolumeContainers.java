@@ -8,19 +8,22 @@ import io.skep.model.spec.TaskState;
 import io.skep.protocol.AssignedTask;
 import java.util.function.UnaryOperator;
 
-/** Creates the containers of tasks with cluster volumes, while the leader's permission lasts. */
+/**
+ * Creates the containers of tasks with cluster (CSI) volumes. That is allowed only for a short time
+ * after the leader has had the volumes mounted, because they may move to another node.
+ */
 record VolumeContainers(Engine engine, NodeVolumes volumes) {
 
-  /** Creates a container whose request is completed by this function. */
+  /** Creates a container, after passing its request through a function that adds the mounts. */
   interface Creation {
     StepResult create(UnaryOperator<ContainerRequest> completion);
   }
 
   /**
-   * Does nothing until the leader has had the volumes mounted for this task. A container that was
-   * never started is replaced, as its paths may be outdated.
+   * Creates the container; does nothing until the leader has had the volumes mounted for this task.
+   * An existing container that was never started is replaced, because its paths may be outdated.
    *
-   * @param next continues with the new container, before the volumes can be taken away
+   * @param next the step to run on the new container, before the volumes can be unmounted
    */
   StepResult create(AssignedTask task, Creation creation, UnaryOperator<StepResult> next) {
     VolumeMounts mounts =

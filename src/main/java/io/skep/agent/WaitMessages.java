@@ -10,21 +10,17 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The words with which a task says what it waits for on its node. */
+/** The messages with which a task's status says what the task is waiting for on its node. */
 final class WaitMessages {
   static final String SECRET_DRIVERS =
       "waiting for the leader to get its secrets from their drivers";
 
-  /** Keeps the answer of an engine or a registry from filling the log of events. */
+  /** Keeps a long error of the engine or a registry from filling the swarm's event log. */
   private static final int LONGEST = 1000;
 
   private WaitMessages() {}
 
-  /**
-   * Returns what a step waits for as long as nothing more exact is known.
-   *
-   * @param pulled whether the attempt to pull the image is over
-   */
+  /** Returns the default message for a step, for when no more specific reason is known. */
   static String of(AssignedTask task, TaskPlan step, boolean pulled) {
     return switch (step) {
       case TaskPlan.Prepare _ when !pulled && PinnedImage.in(task.spec()).isPresent() ->
@@ -48,7 +44,7 @@ final class WaitMessages {
         + ignoredStartInterval(task, container);
   }
 
-  /** Text to append to a message if the engine has dropped the health check's start interval. */
+  /** Returns a suffix for a message if the engine ignores the health check's start interval. */
   static String ignoredStartInterval(AssignedTask task, ContainerView container) {
     return check(task).filter(check -> check.startInterval() > 0).isPresent()
             && !container.hasStartInterval()

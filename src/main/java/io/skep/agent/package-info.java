@@ -1,7 +1,4 @@
-/**
- * The agent of a node: brings each assigned task to its desired state on the engine, and keeps a
- * small local store.
- */
+/** The agent of a node, which brings each assigned task to its desired state on Docker Engine. */
 @NullMarked
 package io.skep.agent;
 

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * All that is copied of an inode besides its content.
+ * The metadata of an inode that is copied to another host along with its content.
  *
- * @param mode its type and permissions
- * @param extended the values in hexadecimal, by name
+ * @param mode the file type and permissions
+ * @param extended the extended attributes by name, with values in hexadecimal
  */
 record Attributes(
     int mode,
@@ -40,7 +40,7 @@ record Attributes(
           "trusted.SGI_ACL_FILE",
           "trusted.SGI_ACL_DEFAULT");
 
-  /** Reads those of an inode, with the ids that they get on the receiver. */
+  /** Reads an inode's attributes, with user and group IDs mapped to those of the receiving host. */
   static Attributes of(Inode inode, Status status, Owners owners) throws FileException {
     Map<String, String> extended = extended(inode, owners);
     String acl = extended.get(ACL + "access");
@@ -71,17 +71,17 @@ record Attributes(
   }
 
   /**
-   * Takes the permissions from the ACL. The kernel keeps the two in line, but they were read one
-   * after the other, and no file can have a pair that disagrees.
+   * Returns the mode with the permission bits of the ACL. The kernel keeps mode and ACL consistent,
+   * but they were read one after the other, and an inconsistent pair could not be set on the copy.
    */
   private static int agreeing(int mode, byte[] acl) {
     int agreed = mode;
     for (int at = 4; at + 8 <= acl.length; at += 8) {
       int shift =
           switch (acl[at]) {
-            case 0x01 -> 6; // the owner
-            case 0x04, 0x10 -> 3; // the group, and after it the mask
-            case 0x20 -> 0; // others
+            case 0x01 -> 6; // ACL_USER_OBJ
+            case 0x04, 0x10 -> 3; // ACL_GROUP_OBJ, overridden by a later ACL_MASK
+            case 0x20 -> 0; // ACL_OTHER
             default -> -1;
           };
       agreed = shift < 0 ? agreed : (agreed & ~(7 << shift)) | (acl[at + 2] << shift);
@@ -123,10 +123,8 @@ record Attributes(
   }
 
   /**
-   * Gives them to an inode, and reads them back. The order matters: a new owner takes capabilities
-   * and the setuid bit away, and an ACL changes the permissions.
-   *
-   * @param now the inode's present status
+   * Sets these attributes on an inode, and verifies them. The order matters: a change of owner
+   * clears capabilities and the setuid bit, and an ACL changes the permissions.
    */
   void giveTo(Inode inode, Status now) throws FileException {
     boolean newOwner = now.user() != user || now.group() != group;
@@ -148,7 +146,7 @@ record Attributes(
     }
   }
 
-  /** Whether an inode has them, but for the time of the last access. */
+  /** Whether the inode has these attributes, ignoring the access time. */
   boolean areThoseOf(Inode inode, Status now) throws FileException {
     return difference(now, extended(inode, Owners.SAME)).isEmpty();
   }
@@ -170,7 +168,7 @@ record Attributes(
     }
   }
 
-  /** Names the first thing in which an inode differs; empty if there is none. */
+  /** Describes the first attribute in which an inode differs; empty if none does. */
   private String difference(Status now, Map<String, String> extendedNow) {
     if (now.user() != user || now.group() != group) {
       return "owner %d:%d (found: %d:%d)".formatted(user, group, now.user(), now.group());

@@ -3,17 +3,15 @@ package io.skep.agent.copy;
 import java.time.Instant;
 
 /**
- * Sums up the entries of one directory in any order, by which the receiver finds one that is
- * missing, extra or different.
+ * Hashes directory entries. The sum of the hashes, which does not depend on their order, lets the
+ * receiver of a copied tree detect a missing, extra or different entry in a directory.
  */
 final class Checksum {
   private Checksum() {}
 
   /**
-   * Returns what an entry adds to the sum.
-   *
-   * @param exact whether more than the name counts. While a tree changes, the names of one file can
-   *     be seen with different attributes.
+   * Hashes an entry, with its attributes if {@code exact}. That must be false while the tree may
+   * change, because the hard links of one file can then be seen with different attributes.
    */
   static long of(String name, Status status, Owners owners, boolean exact) throws FileException {
     long sum = of(name);
@@ -28,7 +26,7 @@ final class Checksum {
     return sum;
   }
 
-  /** Returns what an entry adds of which only the name counts. */
+  /** Returns the hash of an entry's name only. */
   static long of(String name) {
     long sum = name.length();
     for (int at = 0; at < name.length(); at++) {

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the sender's tree and the index of the last pass side by side, and tells the
- * receiver the differences. The last pass names every directory, so that the receiver checks them
- * all; others name only those with a change.
+ * One pass of an incremental copy of a directory tree: walks the sender's tree and the index of the
+ * previous pass side by side, and sends the differences to the receiver. The final pass enters
+ * every directory, so that the receiver verifies them all; other passes enter only changed ones.
  */
 final class Comparison implements Walk.Visitor {
-  /** A directory on the way from the root. */
+  /** A directory on the path from the root to the current position. */
   private static final class Level {
     final String name;
     final Status status;
@@ -35,7 +35,7 @@ final class Comparison implements Walk.Visitor {
   private final DataOutputStream out;
   private final List<Level> levels = new ArrayList<>();
 
-  /** How many of the levels the receiver has entered; it begins in the root. */
+  /** How many levels the receiver has entered so far; it starts in the root. */
   private int entered = 1;
 
   Comparison(
@@ -53,7 +53,7 @@ final class Comparison implements Walk.Visitor {
     this.out = out;
   }
 
-  /** The error for a tree that is not at rest. */
+  /** Returns the error for a tree that is still being modified during the final pass. */
   static FileException changedInLastPass() {
     return new FileException("it has changed during the last pass; something still writes to it");
   }
@@ -123,8 +123,8 @@ final class Comparison implements Walk.Visitor {
   }
 
   /**
-   * Returns what the receiver has under a name, or null. It removes what it has under the names
-   * that the walk has passed over, and a directory where a file is wanted or the reverse.
+   * Returns the receiver's entry with this name, or null. On the way, removes the receiver's
+   * entries that the walk has skipped, and an entry that has changed between file and directory.
    */
   private @Nullable Entry find(String name, boolean isDirectory) throws IOException {
     if (levels.getLast().isNew) {

@@ -6,15 +6,18 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Writes the contents and attributes of files on the receiver, and checks them. */
+/**
+ * Writes and verifies the contents and attributes of files on the receiving side of a tree copy. If
+ * {@code mayChange} is false, it only compares, and fails at the first difference.
+ */
 final class ContentReceiver implements AutoCloseable {
-  /** What a new inode counts as, in bytes. */
+  /** The disk space that a new inode is assumed to take. */
   static final int INODE = 4096;
 
-  /** After so many bytes it looks at the free room again; less than the smallest reserve. */
+  /** Free space is checked after this many bytes, which is less than the smallest reserve. */
   private static final long BETWEEN_LOOKS = 1 << 20;
 
-  /** After so many bytes of one file the disk begins, so that it works beside the network. */
+  /** Writeback starts after this many bytes of a file, so that disk and network work together. */
   private static final long BETWEEN_WRITES = 8 << 20;
 
   private final DataInputStream in;
@@ -30,7 +33,7 @@ final class ContentReceiver implements AutoCloseable {
     this.mayChange = mayChange;
   }
 
-  /** Refuses a change that is not allowed, or that needs these bytes of the disk's reserve. */
+  /** Throws if changes are not allowed, or if space is needed and only the reserve is left. */
   void beforeChange(long needed) throws FileException {
     if (!mayChange) {
       throw new FileException("it has changed since the last pass");
@@ -46,7 +49,7 @@ final class ContentReceiver implements AutoCloseable {
     }
   }
 
-  /** Takes all steps from {@link Step#OPEN} to {@link Step#CLOSE}. */
+  /** Receives a regular file: all steps from {@link Step#OPEN} to {@link Step#CLOSE}. */
   void takeFile(Directory here, String name, boolean isNew) throws IOException {
     if (isNew) {
       beforeChange(INODE);
@@ -100,7 +103,7 @@ final class ContentReceiver implements AutoCloseable {
     return piece.length;
   }
 
-  /** Zeros that one disk has as a hole, another can have as data. */
+  /** Whether the file has the received bytes already; zeros may be a hole on only one disk. */
   private boolean holds(Inode file, Piece piece) throws FileException {
     byte[] present = new byte[piece.length];
     int length = file.read(piece.offset, present, piece.length);
@@ -108,8 +111,8 @@ final class ContentReceiver implements AutoCloseable {
   }
 
   /**
-   * Makes a hole. A comparison accepts zeros in its place, because a file system with larger blocks
-   * than the sender's cannot store every hole.
+   * Punches a hole. Compare-only mode accepts zeros instead, because a file system with larger
+   * blocks than the sender's cannot store every hole.
    */
   private void punch(Inode file, long offset, long length) throws IOException {
     if (mayChange || !hasOnlyZeros(file, offset, offset + length)) {
@@ -130,7 +133,7 @@ final class ContentReceiver implements AutoCloseable {
     return true;
   }
 
-  /** Takes the rest of a {@link Step#NODE}. */
+  /** Receives a symbolic link, FIFO, socket or device: the rest of a {@link Step#NODE}. */
   void takeNode(Directory here, String name, boolean isNew) throws IOException {
     String target = Wire.readText(in);
     long device = in.readLong();

@@ -6,7 +6,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the attributes of a file, and those of its pieces that the receiver lacks. */
+/**
+ * Sends one file in a pass of an incremental tree copy: its attributes, and those chunks of its
+ * content whose hashes differ from the receiver's copy.
+ */
 final class ContentSender implements AutoCloseable {
   private final TreeSender.Pass pass;
   private final Stamps stamps;
@@ -14,11 +17,7 @@ final class ContentSender implements AutoCloseable {
   private final DataOutputStream out;
   private final PieceReader reader = new PieceReader();
 
-  /**
-   * Creates one for a pass.
-   *
-   * @param lists has the lists of pieces of this pass and of all earlier ones
-   */
+  /** The {@code chunkLists} file holds the chunk hashes of this pass and of all earlier ones. */
   ContentSender(TreeSender.Pass pass, Stamps stamps, Scratch lists, DataOutputStream out) {
     this.pass = pass;
     this.stamps = stamps;
@@ -26,16 +25,12 @@ final class ContentSender implements AutoCloseable {
     this.out = out;
   }
 
-  /** Counts a file that needs no reading as done. */
+  /** Reports progress for a file whose content need not be read. */
   void passOver(Status status) {
     pass.progress().accept(status.allocated());
   }
 
-  /**
-   * Returns what the receiver then has.
-   *
-   * @param base what it has under the name now; null if nothing
-   */
+  /** Sends a file, given the receiver's current version (or null); returns the new index entry. */
   Entry send(String name, Inode held, Status status, String target, @Nullable Entry base)
       throws IOException {
     long pooled = base == null ? 0 : base.pooled();
@@ -74,7 +69,7 @@ final class ContentSender implements AutoCloseable {
     }
   }
 
-  /** A file that shrinks meanwhile gets a hole at its end, until the next pass. */
+  /** Sends the changed chunks. If the file shrinks, the copy ends in a hole until the next pass. */
   private void sendPieces(Inode file, Status status, @Nullable Entry base) throws IOException {
     Earlier earlier = new Earlier(base == null ? null : lists.from(base.pieces(), 1024));
     long end = 0;
@@ -94,7 +89,7 @@ final class ContentSender implements AutoCloseable {
     Piece.writeEnd(lists.out());
   }
 
-  /** Removes the data that the receiver has where the file has a hole. */
+  /** Tells the receiver to punch a hole in this range, if its copy has data there. */
   private void punch(Earlier earlier, long from, long to) throws IOException {
     earlier.passAllBefore(to);
     if (from < to && earlier.end > from) {
@@ -109,12 +104,12 @@ final class ContentSender implements AutoCloseable {
     reader.close();
   }
 
-  /** The pieces that the receiver has. */
+  /** A cursor over the chunks that the receiver already has. */
   private static final class Earlier {
     private final @Nullable DataInputStream in;
     private @Nullable Piece next;
 
-    /** Where the last piece before the next one ends. */
+    /** The end offset of the last skipped chunk. */
     private long end;
 
     Earlier(@Nullable DataInputStream in) throws IOException {

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the sender what is on the receiver's disk, when one of them has forgotten the last pass or
- * that has broken off. The receiver reads its whole copy, but what is right does not travel again.
+ * Lists the receiver's copy of a tree, with the hashes of its files' chunks, for the sender. This
+ * is needed if either side has forgotten the previous pass of the copy, or that pass was aborted.
+ * The receiver reads its whole copy, but data that is already correct is not sent again.
  */
 final class Description implements Walk.Visitor {
   private final Directory pool;
@@ -21,7 +22,7 @@ final class Description implements Walk.Visitor {
     this.out = out;
   }
 
-  /** Describes a copy, and fills its pool anew. */
+  /** Writes the listing, and rebuilds the pool of extra hard links (see {@link FileSender}). */
   static void write(Directory root, Directory pool, Path scratch, DataOutputStream out)
       throws IOException {
     Trees.clear(pool);
@@ -30,7 +31,7 @@ final class Description implements Walk.Visitor {
     }
   }
 
-  /** Puts a description in an empty index. */
+  /** Reads a listing into an empty index, and its chunk hashes into {@code chunkLists}. */
   static void read(DataInputStream in, Index index, Scratch pieces) throws IOException {
     int depth = 0;
     do {
@@ -95,7 +96,7 @@ final class Description implements Walk.Visitor {
 
   private void describePieces(Inode held, Status status) throws IOException {
     try (Inode file = held.open(false)) {
-      // After a failed write to the disk, the cache still shows what should have been written.
+      // Read from the disk, because after a failed write the page cache still has the new data.
       file.forgetCachedPages();
       reader.begin(status);
       for (Piece piece = reader.next(file); piece != null; piece = reader.next(file)) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An open directory. Each method takes one name in it, and follows no symbolic link. */
+/** An open directory, with openat-style calls on single names. None follows a symbolic link. */
 final class Directory implements AutoCloseable {
   private static final long AT_FDCWD = -100;
   private static final long AT_REMOVEDIR = 0x200;
@@ -29,7 +29,7 @@ final class Directory implements AutoCloseable {
     this.self = new Inode(kernel, descriptor, true);
   }
 
-  /** Opens the root of a tree. The directories above it must be such that only root can change. */
+  /** Opens the root of a tree. The directories above it must be writable only by the root user. */
   static Directory open(Kernel kernel, Path path) throws IOException {
     byte[] bytes = path.toString().getBytes(StandardCharsets.UTF_8);
     long name = kernel.text(new String(bytes, StandardCharsets.ISO_8859_1));
@@ -45,12 +45,12 @@ final class Directory implements AutoCloseable {
     return self;
   }
 
-  /** Returns null if the name is gone. */
+  /** Returns the status of an entry; null if it does not exist. */
   @Nullable Status status(String name) throws FileException {
     return Inode.status(kernel, self.descriptor(), name);
   }
 
-  /** Opens a subdirectory; returns null if the name is gone or is something else. */
+  /** Opens a subdirectory; returns null if the name does not exist or is not a directory. */
   @Nullable Directory enter(String name) throws FileException {
     long opened = open(name, O_DIRECTORY);
     return opened == -Kernel.ENOENT || opened == -Kernel.ENOTDIR || opened == -Kernel.ELOOP
@@ -58,10 +58,7 @@ final class Directory implements AutoCloseable {
         : new Directory(kernel, Kernel.checked(Call.OPENAT, opened));
   }
 
-  /**
-   * Takes hold of an inode without opening it, which could block or set off a device. Returns null
-   * if the name is gone.
-   */
+  /** Opens with O_PATH, which cannot block or trigger a device; null if the name does not exist. */
   @Nullable Inode hold(String name) throws FileException {
     long held = open(name, O_PATH);
     return held == -Kernel.ENOENT
@@ -92,7 +89,7 @@ final class Directory implements AutoCloseable {
     kernel.call(Call.MKNODAT, self.descriptor(), kernel.text(name), type | OWNER_WRITES, device, 0);
   }
 
-  /** Gives a file of this directory another name, which must not exist. */
+  /** Hard-links a file of this directory into another one. The new name must not exist. */
   void link(String name, Directory other, String otherName) throws FileException {
     long to = other.self.descriptor();
     kernel.call(
@@ -107,12 +104,12 @@ final class Directory implements AutoCloseable {
     kernel.call(Call.UNLINKAT, self.descriptor(), kernel.text(name), AT_REMOVEDIR);
   }
 
-  /** Lets {@link #nextNames} begin again. */
+  /** Restarts the listing of {@link #nextNames}. */
   void rewind() throws FileException {
     kernel.call(Call.LSEEK, self.descriptor(), 0, 0);
   }
 
-  /** Returns some more of its names, in no order; none after the last. */
+  /** Returns the next batch of names, unsorted; an empty list at the end. */
   List<String> nextNames() throws FileException {
     List<String> names = new ArrayList<>();
     while (names.isEmpty()) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A map from numbers to numbers other than 0: a hash table with linear probing in a file. */
+/** A map from longs to non-zero longs: a hash table with linear probing in a temporary file. */
 final class DiskMap implements Closeable {
   private static final int SLOT = 2 * Long.BYTES;
   private static final int FIRST_SLOTS = 4096;
@@ -30,7 +30,7 @@ final class DiskMap implements Closeable {
     return slot.getLong(Long.BYTES);
   }
 
-  /** Adds a key that is missing. */
+  /** Adds a key, which must not be in the map yet. */
   void put(long key, long value) throws IOException {
     store(file == null || 2 * size >= slots ? grow() : file, key, value);
     size++;
@@ -41,7 +41,7 @@ final class DiskMap implements Closeable {
     table.write(slot.clear().putLong(0, key).putLong(Long.BYTES, value), position);
   }
 
-  /** Reads the key's slot, or the free one where it belongs, and returns the position. */
+  /** Reads the key's slot, or the free slot where it belongs, and returns its file position. */
   private long find(Scratch table, long key) throws IOException {
     for (long index = Checksum.mix(0, key); ; index++) {
       long position = (index & (slots - 1)) * SLOT;

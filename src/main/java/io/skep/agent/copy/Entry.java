@@ -7,13 +7,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the receiver has under one name.
+ * One file or directory in the receiver's copy of a tree, as the sender's {@link Index} records it.
+ * The "pool" is a directory in which the receiver keeps an extra, numbered hard link to each large
+ * or hard-linked file, so that it can give the file a new name without receiving it again.
  *
- * @param size of a regular file; of a device, its number
- * @param target of a symbolic link; else empty
- * @param pieces the position of its list in the {@link Index}; {@link #ELSEWHERE} for a further
- *     name of a file in the pool
- * @param pooled its number in the receiver's pool; 0 if it is not there
+ * @param size the size of a regular file, or the number of a device
+ * @param target the target of a symbolic link; otherwise empty
+ * @param pieces the offset of the file's chunk hashes in the sender's scratch file; {@link
+ *     #ELSEWHERE} for a hard link to a file that has an earlier entry
+ * @param pooled the file's number in the pool; 0 if it is not there
  */
 record Entry(
     String name, int type, long size, String target, long pieces, long pooled, Stamp stamp) {
@@ -23,11 +25,10 @@ record Entry(
   private static final long LARGE = 1 << 20;
 
   /**
-   * The state of the sender's inode when it was read.
+   * The sender's inode when it was read, for detecting changes. Times are in nanoseconds.
    *
-   * @param inode 0 if it is not known
-   * @param changed in nanoseconds; 0 if a later change might not show in it
-   * @param accessed in nanoseconds
+   * @param inode 0 if unknown
+   * @param changed the ctime; 0 if a later change might leave the ctime unchanged
    */
   record Stamp(long inode, long changed, long modified, long accessed) {
     static final Stamp NONE = new Stamp(0, 0, 0, 0);
@@ -45,7 +46,7 @@ record Entry(
     }
   }
 
-  /** Whether the receiver keeps a file like this in its pool, where it is found by number. */
+  /** Whether the receiver keeps such a file in its pool. */
   static boolean isPooled(Status status) {
     return status.links() > 1 || (status.isRegular() && status.size() >= LARGE);
   }
@@ -58,7 +59,7 @@ record Entry(
     return type == Status.DIRECTORY;
   }
 
-  /** Whether it was made from this inode, which nothing but reading has touched since. */
+  /** Whether the entry was made from this inode, and the inode has at most been read since. */
   boolean hasContentOf(Status now) {
     return stamp.changed() != 0
         && stamp.inode() == now.inode()
@@ -85,7 +86,7 @@ record Entry(
     out.writeLong(stamp.accessed());
   }
 
-  /** Ends the entries of a directory. */
+  /** Writes the marker that ends the entries of a directory. */
   static void writeEnd(DataOutputStream out) throws IOException {
     out.write(0);
   }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Something is wrong with the file at hand. Whoever walks the tree knows its path, and adds it. */
+/** An error about the file being processed. The code that walks the tree adds the file's path. */
 final class FileException extends IOException {
   private static final long serialVersionUID = 1;
   private static final int LONGEST_PATH = 300;
@@ -21,12 +21,12 @@ final class FileException extends IOException {
     this.errno = errno;
   }
 
-  /** The kernel's number for the error; 0 if it is none of the kernel's. */
+  /** Returns the errno; 0 if the error did not come from a system call. */
   int errno() {
     return errno;
   }
 
-  /** Returns the error with the path of these names from the root. */
+  /** Returns this error with its path, given as the names from the root of the tree. */
   IOException at(List<String> names) {
     String path =
         shown("/" + String.join("/", names.stream().filter(it -> !it.isEmpty()).toList()));
@@ -35,7 +35,7 @@ final class FileException extends IOException {
         (cut > 0 ? "..." + path.substring(cut) : path) + ": " + getMessage(), this);
   }
 
-  /** Returns a name as text for a user. */
+  /** Decodes a raw file name, which has one character per byte, as UTF-8 text for users. */
   static String shown(String name) {
     return PlainText.line(
         new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));

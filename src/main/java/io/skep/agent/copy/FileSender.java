@@ -6,14 +6,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of the receiver's files becomes the copy of a file, and brings it up to date.
+ * In a pass of an incremental tree copy, chooses which of the receiver's existing files (the
+ * "base") becomes the copy of a file, and updates it.
  *
- * <p>The receiver has a further name for each large or hard-linked file, in its pool. So it can
- * link such a file under a new name without being told where the old one is, or after that is gone.
- * In one pass, a file of the pool is claimed by at most one of the sender's inodes.
+ * <p>The receiver keeps an extra, numbered hard link to each large or hard-linked file in a
+ * directory called the pool. So it can link such a file under a new name without knowing the old
+ * name, even after that is gone. In one pass, at most one of the sender's inodes claims a pool
+ * file.
  */
 final class FileSender {
-  /** Makes sure that the receiver is in the file's directory. */
+  /** Makes the receiver enter the file's directory, if it has not yet. */
   interface Lead {
     void here() throws IOException;
   }
@@ -36,10 +38,9 @@ final class FileSender {
   }
 
   /**
-   * Returns what the receiver then has under the name; null, with nothing sent, if the file is
-   * gone.
+   * Sends a file, and returns its new index entry; null, with nothing sent, if the file is gone.
    *
-   * @param old what it has there now, which is no directory
+   * @param old the receiver's current entry under this name, which is not a directory
    */
   @Nullable Entry send(Directory parent, String name, Status status, @Nullable Entry old, Lead lead)
       throws IOException {
@@ -89,7 +90,7 @@ final class FileSender {
         name, sent.type(), sent.size(), sent.target(), sent.pieces(), pooled, sent.stamp());
   }
 
-  /** Returns the receiver's file that is nearest to this one, or null to make a new one. */
+  /** Returns the receiver's file that is the best starting point, or null to create a new file. */
   private @Nullable Entry base(Status status, @Nullable Entry old) throws IOException {
     boolean isPooled = Entry.isPooled(status);
     Entry ofInode = isPooled ? before.ofInode(status.inode()) : null;
@@ -99,12 +100,13 @@ final class FileSender {
     if (old == null || old.type() != status.type() || old.pieces() == Entry.ELSEWHERE) {
       return null;
     }
-    // A much smaller file under the old name is a new log, and the old one is still to be found.
+    // A much smaller file under the old name suggests log rotation: leave the old file for its new
+    // name.
     boolean replacesIt = isPooled && Entry.sizeOf(status) >= old.size() / 2;
     return old.pooled() == 0 || (replacesIt && claimed.get(old.pooled()) == 0) ? old : null;
   }
 
-  /** Lets the name stand for the base, or for nothing if there is none. */
+  /** Makes the receiver link the name to the base, or remove the name if there is no base. */
   private void put(String name, @Nullable Entry old, @Nullable Entry base, Lead lead)
       throws IOException {
     if (old != null && base != null && old.pooled() == base.pooled()) {

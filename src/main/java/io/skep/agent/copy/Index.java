@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sender knows of the receiver's copy after a pass, in scratch files. The entries are in
- * the order of a sorted {@link Walk}: a directory, what is in it, and an end mark.
+ * The sender's record of the receiver's copy of a tree after a pass, in temporary files. The
+ * entries are in the order of a sorted {@link Walk}: a directory, its contents, and an end marker.
+ * A pool ID numbers the extra hard link that the receiver keeps to a large or hard-linked file.
  */
 final class Index implements Closeable {
   private final Scratch entries;
 
-  /** One more than the position of each pooled file's first entry, by the sender's inode. */
+  /** Maps the sender's inode of each pooled file to the offset of its first entry, plus 1. */
   private final DiskMap pooled;
 
   private long highestPooled;
@@ -35,7 +36,7 @@ final class Index implements Closeable {
     Entry.writeEnd(entries.out());
   }
 
-  /** Returns the entry of the pooled file that was made from this inode, or null. */
+  /** Returns the entry of the pooled file that was copied from this inode, or null. */
   @Nullable Entry ofInode(long inode) throws IOException {
     long position = pooled.get(inode);
     return position == 0 ? null : Entry.read(entries.from(position - 1, 256));
@@ -45,7 +46,7 @@ final class Index implements Closeable {
     return highestPooled;
   }
 
-  /** Reads the entries from the first, which is the root's. */
+  /** Returns a cursor at the first entry, which is the root's. */
   Cursor read() throws IOException {
     return new Cursor(entries.from(0, 32 * 1024));
   }
@@ -57,7 +58,6 @@ final class Index implements Closeable {
     }
   }
 
-  /** A place among the entries. */
   static final class Cursor {
     private final DataInputStream in;
     private @Nullable Entry next;
@@ -67,7 +67,7 @@ final class Index implements Closeable {
       this.in = in;
     }
 
-    /** Returns the next entry of the present directory, or null at its end. */
+    /** Returns the next entry of the current directory, or null at its end. */
     @Nullable Entry peek() throws IOException {
       if (!hasLooked) {
         next = Entry.read(in);
@@ -76,14 +76,14 @@ final class Index implements Closeable {
       return next;
     }
 
-    /** Goes past a file or an end mark, or into a directory. */
+    /** Like {@link #peek}, but advances: past a file or an end marker, or into a directory. */
     @Nullable Entry take() throws IOException {
       Entry taken = peek();
       hasLooked = false;
       return taken;
     }
 
-    /** Goes past the end of the directory that was just taken. */
+    /** Skips the contents of the directory that was just taken. */
     void skipDirectory() throws IOException {
       for (int depth = 1; depth > 0; ) {
         Entry entry = take();

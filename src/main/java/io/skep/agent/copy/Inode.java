@@ -8,13 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of any type, whatever becomes of its names.
+ * A file descriptor for a file of any type, which stays valid if the file is renamed or removed.
  *
- * @param isOpen false if the descriptor only refers to it. Most calls then reach it through {@code
- *     /proc}, which leads to the inode itself, also if that is a symbolic link.
+ * @param isOpen false for an O_PATH descriptor. Most calls then go through {@code /proc/self/fd},
+ *     which leads to the inode itself, even if that is a symbolic link.
  */
 record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoCloseable {
-  /** {@code O_NOATIME} and {@code O_CLOEXEC}. */
   static final long QUIETLY = 0x40000 | 0x80000;
 
   private static final long AT_FDCWD = -100;
@@ -28,7 +27,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
   private static final long WRITE_AND_WAIT = 7;
   private static final long FADV_DONTNEED = 4;
 
-  /** Looks at a name in a directory, or for an empty one at the descriptor; null if it is gone. */
+  /** Calls statx on a name in a directory, or on the descriptor for ""; null on ENOENT. */
   static @Nullable Status status(Kernel kernel, long descriptor, String name) throws FileException {
     long flags = AT_EMPTY_PATH | AT_NOFOLLOW_NO_AUTOMOUNT;
     long result =
@@ -45,7 +44,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     return Objects.requireNonNull(status(kernel, descriptor, ""));
   }
 
-  /** Opens it once more; only for one that is known to be a regular file. */
+  /** Opens the inode for reading or writing. It must be known to be a regular file. */
   Inode open(boolean writes) throws FileException {
     long flags = QUIETLY | (writes ? 2 : 0);
     return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, path(), flags), true);
@@ -65,7 +64,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     return new String(kernel.take(length), StandardCharsets.ISO_8859_1);
   }
 
-  /** Reads at most {@link Kernel#BUFFER} bytes, and returns how many; fewer only at the end. */
+  /** Reads up to {@link Kernel#BUFFER} bytes, and returns the count, which is short only at EOF. */
   int read(long offset, byte[] into, int length) throws FileException {
     int done = 0;
     for (long part = 1; done < length && part > 0; done += (int) part) {
@@ -87,12 +86,12 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     }
   }
 
-  /** Returns where the next data begin; {@code Long.MAX_VALUE} if there are none. */
+  /** Returns the offset of the next data; {@code Long.MAX_VALUE} if there is none. */
   long nextData(long from) throws FileException {
     return seek(from, SEEK_DATA);
   }
 
-  /** Returns where the next hole or the end is; {@code Long.MAX_VALUE} behind the end. */
+  /** Returns the offset of the next hole or of EOF; {@code Long.MAX_VALUE} beyond EOF. */
   long nextHole(long from) throws FileException {
     return seek(from, SEEK_HOLE);
   }
@@ -110,22 +109,20 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     kernel.call(Call.FTRUNCATE, descriptor, size, 0);
   }
 
-  /** Writes its dirty pages, so that the next write to one through a mapping is stamped. */
+  /** Writes out dirty pages and waits, so that the next write through mmap updates the ctime. */
   void writeBack() throws FileException {
     kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, WRITE_AND_WAIT, 0);
   }
 
-  /** Lets the disk begin with its dirty pages, without waiting. */
   void startWriting() throws FileException {
     kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, START_WRITING, 0);
   }
 
-  /** Lets the next read come from the disk, but for pages that are still to be written. */
+  /** Drops the clean pages from the page cache, so that the next read comes from the disk. */
   void forgetCachedPages() throws FileException {
     kernel.call(Call.FADVISE, descriptor, 0, 0, FADV_DONTNEED, 0);
   }
 
-  /** Puts all that was written to its file system on the disk. */
   void syncFileSystem() throws FileException {
     kernel.call(Call.SYNCFS, descriptor, 0, 0);
   }
@@ -155,7 +152,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   List<String> attributeNames() throws FileException {
     Call call = isOpen ? Call.FLISTXATTR : Call.LISTXATTR;
-    // Asked for the names at once, the kernel would allocate the whole buffer for each file.
+    // Get the size first, or the kernel would allocate a full-size buffer for every file.
     long needed = kernel.attempt(call, target(), 0, 0, 0, 0);
     if (needed == 0 || needed == -Kernel.EOPNOTSUPP) {
       return List.of();
@@ -166,7 +163,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
         .toList();
   }
 
-  /** Returns null if the attribute is gone. */
+  /** Returns the value of an extended attribute; null if it does not exist. */
   byte @Nullable [] attribute(String name) throws FileException {
     Call call = isOpen ? Call.FGETXATTR : Call.GETXATTR;
     long length =
@@ -180,7 +177,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     kernel.call(call, target(), kernel.text(name), kernel.address(), value.length, 0);
   }
 
-  /** Removes an extended attribute, unless it is gone already. */
+  /** Removes an extended attribute, if it exists. */
   void removeAttribute(String name) throws FileException {
     Call call = isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR;
     long result = kernel.attempt(call, target(), kernel.text(name), 0, 0, 0);

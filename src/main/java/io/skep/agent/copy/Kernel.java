@@ -19,8 +19,9 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Makes the system calls for files from one thread, and owns their memory. Java's own calls know
- * neither names that are not text, nor paths longer than 4096 bytes, holes or devices.
+ * Makes Linux file system calls for one thread, and owns the native memory for their arguments.
+ * Java's file API cannot handle names that are not valid text, paths over 4096 bytes, holes or
+ * device files.
  */
 final class Kernel implements AutoCloseable {
   static final int ENOENT = 2;
@@ -42,7 +43,7 @@ final class Kernel implements AutoCloseable {
   private static final long ERRNO =
       Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
-  /** The calls, with their numbers on x86-64 and on arm64. */
+  /** The system calls, with their numbers on x86-64 and on arm64. */
   enum Call {
     CLOSE(3, 57),
     LSEEK(8, 62),
@@ -96,14 +97,14 @@ final class Kernel implements AutoCloseable {
     }
   }
 
-  /** Ends work that nobody wants any more; no system call notices an interrupt. */
+  /** Throws if the thread was interrupted, which the system calls themselves do not notice. */
   static void stopIfInterrupted() throws InterruptedIOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("the copy was called off");
     }
   }
 
-  /** The memory at {@link #address}, for the input or output of one call. */
+  /** Returns the memory at {@link #address}, for the input or output of one call. */
   ByteBuffer buffer() {
     return bytes;
   }
@@ -112,12 +113,12 @@ final class Kernel implements AutoCloseable {
     return memory.address();
   }
 
-  /** Returns the address of a C string, which is valid until this method is called again. */
+  /** Copies text to a C string, and returns its address, valid until this method's next call. */
   long text(String text) {
     return put(BUFFER, text);
   }
 
-  /** Like {@link #text}, for calls that take two. */
+  /** Like {@link #text}, but in separate memory, for calls that take two strings. */
   long otherText(String text) {
     return put(BUFFER + TEXT, text);
   }
@@ -141,12 +142,12 @@ final class Kernel implements AutoCloseable {
     return call(call, a, b, c, 0, 0);
   }
 
-  /** Makes a call that must succeed. */
+  /** Makes a system call, and throws if it fails. */
   long call(Call call, long a, long b, long c, long d, long e) throws FileException {
     return checked(call, attempt(call, a, b, c, d, e));
   }
 
-  /** Makes a call, and returns its result or the negated number of its error. */
+  /** Makes a system call, retrying on EINTR, and returns its result or the negated errno. */
   long attempt(Call call, long a, long b, long c, long d, long e) {
     try {
       while (true) {

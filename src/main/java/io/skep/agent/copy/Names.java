@@ -12,15 +12,14 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The names in a directory, one after the other, in bounded memory. */
+/** Iterates over the names in a directory, in bounded memory. */
 interface Names extends Closeable {
-  /** Returns null after the last. */
+  /** Returns the next name; null at the end. */
   @Nullable String next() throws IOException;
 
-  /** How many it keeps in memory. */
   int held();
 
-  /** Returns them in the order of the file system. */
+  /** Returns the names in the order of the file system. */
   static Names unsorted(Directory directory) {
     return new Names() {
       private final Queue<String> some = new ArrayDeque<>();
@@ -43,12 +42,12 @@ interface Names extends Closeable {
     };
   }
 
-  /** Sorts them; in runs of a scratch file, if they are too many for the memory. */
+  /** Returns the names sorted. Uses an external merge sort if there are too many for memory. */
   final class Sorted implements Names {
-    /** How many names are sorted at a time, and how many a whole walk keeps. */
+    /** The limit on names in memory, both for one sorted run and for all levels of a tree walk. */
     static final int MOST_HELD = 32_768;
 
-    /** So few take less memory than the buffers of a file. */
+    /** Up to this many names are never spilled, because the file buffers would take more memory. */
     private static final int FEW = 256;
 
     private final Queue<Run> runs = new PriorityQueue<>(Comparator.comparing(Run::first));
@@ -57,14 +56,10 @@ interface Names extends Closeable {
     private int taken;
     private String last = "";
 
-    /** A sorted part of the names, which ends with an empty one. */
+    /** A sorted run in the temporary file, which is terminated by an empty name. */
     private record Run(String first, DataInputStream rest) {}
 
-    /**
-     * Reads the whole directory.
-     *
-     * @param heldAbove how many names the directories above it keep in memory
-     */
+    /** Reads the whole directory, given how many names its ancestors keep in memory. */
     void read(Directory directory, Path scratch, int heldAbove) throws IOException {
       for (List<String> some = directory.nextNames();
           !some.isEmpty();
@@ -101,7 +96,7 @@ interface Names extends Closeable {
       }
     }
 
-    /** A name that is removed and made again during the listing can be in it twice. */
+    /** Skips duplicates, which occur if a name is removed and re-created during the listing. */
     @Override
     public @Nullable String next() throws IOException {
       String name = take();

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Which of the receiver's users and groups stand for the sender's. Each function returns -1 for an
- * id that the receiver has none for.
+ * Maps the user and group IDs of a copy's sender to those of its receiver, whose Docker Engine may
+ * have another userns-remap. Each function returns -1 for an ID without a counterpart.
  */
 public record Owners(LongUnaryOperator users, LongUnaryOperator groups) {
-  /** For hosts whose containers have the same ids. */
+  /** The identity mapping, for hosts whose containers use the same IDs. */
   public static final Owners SAME = new Owners(id -> id, id -> id);
 
   private static final int ACL_USER = 2;
@@ -35,7 +35,7 @@ public record Owners(LongUnaryOperator users, LongUnaryOperator groups) {
     return there;
   }
 
-  /** Returns an extended attribute with the receiver's ids, if it has any. May change the value. */
+  /** Maps the IDs in an ACL or capability attribute to the receiver's. May modify the array. */
   byte[] translated(String name, byte[] value) throws FileException {
     ByteBuffer fields = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     if (name.startsWith(Attributes.ACL)) {
@@ -51,7 +51,7 @@ public record Owners(LongUnaryOperator users, LongUnaryOperator groups) {
       long root = user(Integer.toUnsignedLong(fields.getInt(at)));
       fields.putInt(at, (int) root);
       if (root == 0) {
-        // The kernel shows the capabilities of the host's own root in the older form.
+        // The kernel returns capabilities whose root ID is 0 as revision 2, without that ID.
         value[CAPABILITY_REVISION] = 2;
         return Arrays.copyOf(value, at);
       }

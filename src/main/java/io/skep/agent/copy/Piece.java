@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a file between two multiples of 64 KiB, or as much of that as no hole interrupts.
- * Holes have no pieces, so they cost nothing however large they are.
+ * The position and SHA-256 hash of a chunk of a file: the data within one aligned 64 KiB block,
+ * split further at holes. Holes have no chunks, so they cost nothing however large they are.
  */
 final class Piece {
   static final int LARGEST = Kernel.BUFFER;
@@ -46,7 +46,7 @@ final class Piece {
     out.write(hash);
   }
 
-  /** Ends the list of a file's pieces. */
+  /** Writes the marker that ends the list of a file's chunks. */
   static void writeEnd(DataOutputStream out) throws IOException {
     out.writeInt(0);
   }

@@ -4,7 +4,7 @@ import io.skep.agent.crypto.Sha256;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads regular files in {@link Piece}s, one file after the other. */
+/** Reads and hashes regular files in {@link Piece}s, skipping holes. Reusable for many files. */
 final class PieceReader implements AutoCloseable {
   private final Sha256 hasher = Sha256.create();
   private final byte[] bytes = new byte[Piece.LARGEST];
@@ -12,18 +12,18 @@ final class PieceReader implements AutoCloseable {
   private long position;
   private long dataEnd;
 
-  /** Begins a file. What it gains beyond this size is not read. */
+  /** Starts a file. Data that is appended beyond the size in this status is not read. */
   void begin(Status status) {
     size = status.size();
     position = 0;
     dataEnd = size <= Piece.LARGEST && status.allocated() >= size ? size : 0;
   }
 
-  /** Returns the next piece, whose data are in {@link #bytes}; null after the last. */
+  /** Returns the next chunk, whose data is in {@link #bytes}; null at the end. */
   @Nullable Piece next(Inode file) throws IOException {
     Kernel.stopIfInterrupted();
     while (position >= dataEnd && position < size) {
-      // Seeking also waits for a long write that began, and was stamped, before the pass came.
+      // Seeking also waits for a long write that updated the ctime before this read began.
       position = file.nextData(position);
       dataEnd = position < size ? Math.min(size, file.nextHole(position)) : size;
     }

@@ -3,15 +3,16 @@ package io.skep.agent.copy;
 import java.nio.ByteBuffer;
 
 /**
- * What a copy may still use of a file system. It leaves a fiftieth of the bytes (4 MiB to 1 GiB)
- * and a hundredth of the inodes (512 to 10,000) to the engine and the containers that run there.
+ * The free space that a copy may use on a file system. It excludes a reserve for the Docker Engine
+ * and running containers: 2% of the bytes (4 MiB to 1 GiB) and 1% of the inodes (512 to 10,000).
  *
- * @param files {@code Long.MAX_VALUE} if the file system has no such limit
+ * @param files the free inodes; {@code Long.MAX_VALUE} if the file system has no such limit
  */
 public record Room(long bytes, long files) {
-  /** Asks the file system that has this inode. */
+  /** Measures the file system that contains the inode. */
   static Room at(Inode inode) throws FileException {
     ByteBuffer statfs = statfs(inode);
+    // Offsets in struct statfs: f_bsize 8, f_blocks 16, f_bavail 32, f_files 40, f_ffree 48.
     long block = statfs.getLong(8);
     long reserve = Math.clamp(statfs.getLong(16) * block / 50, 4L << 20, 1L << 30);
     long inodes = statfs.getLong(40);
@@ -22,7 +23,7 @@ public record Room(long bytes, long files) {
             : Math.max(0, statfs.getLong(48) - Math.clamp(inodes / 100, 512, 10_000)));
   }
 
-  /** Returns the {@code struct statfs} of the file system that has this inode. */
+  /** Returns the {@code struct statfs} of the file system that contains the inode. */
   static ByteBuffer statfs(Inode inode) throws FileException {
     inode.kernel().call(Kernel.Call.FSTATFS, inode.descriptor(), inode.kernel().address(), 0);
     return inode.kernel().buffer();

@@ -17,7 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** A file for what is too large for the heap. It has no name, so it ends with the daemon. */
+/** A temporary file for data too large for the heap. It is unlinked, so a crash leaves nothing. */
 final class Scratch implements Closeable {
   private final Path folder;
   private final FileChannel file;
@@ -28,29 +28,29 @@ final class Scratch implements Closeable {
 
   Scratch(Path folder) throws IOException {
     this.folder = folder;
-    // The JDK removes the name at once.
+    // With DELETE_ON_CLOSE, the JDK unlinks the file immediately after opening it.
     this.file =
         FileChannel.open(
             folder.resolve("copy-" + UUID.randomUUID()), CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE);
   }
 
-  /** Appends to it. */
+  /** Returns the stream that appends to the file. */
   DataOutputStream out() {
     return out;
   }
 
-  /** The position of the next byte that is appended. */
+  /** Returns the position at which the next byte will be appended. */
   long end() {
     return written + buffered;
   }
 
-  /** Reads what has been appended so far, from a position on. */
+  /** Returns a stream of the data appended so far, starting at a position. */
   DataInputStream from(long position, int bufferSize) throws IOException {
     flush();
     return new DataInputStream(new Reader(position, bufferSize));
   }
 
-  /** Fills the buffer, as far as the file goes. */
+  /** Reads until the buffer is full or the file ends. */
   void read(ByteBuffer into, long position) throws IOException {
     for (int part = 0; into.hasRemaining() && part >= 0; ) {
       part = file.read(into, position + into.position());
@@ -80,7 +80,7 @@ final class Scratch implements Closeable {
     file.close();
   }
 
-  /** The JDK's buffered streams take a lock for each field, which costs more than the field. */
+  /** An unsynchronized buffer. The JDK's takes a lock per write, which dominates small writes. */
   private final class Appender extends OutputStream {
     @Override
     public void write(int one) throws IOException {

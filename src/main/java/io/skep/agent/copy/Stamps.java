@@ -5,15 +5,18 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 
-/** Decides whether every later change of an inode will show in its ctime. */
+/**
+ * Records an inode's timestamps before it is copied, so that the next pass of the copy can skip the
+ * inode if they are unchanged. Decides whether every later change will show in the ctime.
+ */
 final class Stamps {
   /**
-   * Ext4, XFS, Btrfs and F2FS, which stamp the first write through a mapping after a page has been
-   * written back. Others, such as tmpfs, may not, so their files are read in every pass.
+   * The magic numbers of ext4, XFS, Btrfs and F2FS, which update the ctime on the first mmap write
+   * after a page was written back. Others, such as tmpfs, may not, so their files are always read.
    */
   private static final Set<Long> STAMPING = Set.of(0xef53L, 0x58465342L, 0x9123683eL, 0xf2f52010L);
 
-  /** A change in the same tick of the file system's clock gets the same stamp. */
+  /** A change within the same tick of the file system's clock leaves the ctime unchanged. */
   private static final Duration TICK = Duration.ofMillis(500);
 
   private static final Duration TICK_OF_WHOLE_SECONDS = Duration.ofSeconds(3);
@@ -28,13 +31,13 @@ final class Stamps {
     this.last = last;
   }
 
-  /** Returns the stamp of an inode that is about to be read; for a regular file, the open one. */
+  /** Returns the stamp of an inode that is about to be read. A regular file must be open. */
   Entry.Stamp beforeReading(Inode inode, Status status) throws FileException {
     boolean isWhole = status.changed().truncatedTo(ChronoUnit.SECONDS).equals(status.changed());
     Duration tick = isWhole ? TICK_OF_WHOLE_SECONDS : TICK;
     boolean showsChanges = status.changed().isBefore(clock.instant().minus(tick));
     if (showsChanges && status.isRegular() && status.size() > 0) {
-      // The last pass does not wait for this disk, as its stamps are hardly ever needed.
+      // The final pass skips the writeback, because its stamps are hardly ever used.
       showsChanges = stampsMappedWrites && !last;
       if (showsChanges) {
         inode.writeBack();

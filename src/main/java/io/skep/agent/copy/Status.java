@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * What the kernel tells about an inode.
+ * The result of {@code statx} for an inode.
  *
- * @param mode its type and permissions
- * @param allocated the bytes that it takes on the disk
- * @param device the number of the device that it stands for, as {@code mknod} takes it
- * @param fileSystem the number of the device that it is on
- * @param isMount whether it is the root of a mount; kernels before 5.8 do not tell
+ * @param mode the file type and permissions
+ * @param allocated the bytes that the file takes on disk
+ * @param device the device number of a device file, encoded as for {@code mknod}
+ * @param fileSystem the number of the device that contains the file
+ * @param isMount whether the file is the root of a mount; always false before Linux 5.8
  */
 record Status(
     int mode,
@@ -74,7 +74,7 @@ record Status(
     return type() == REGULAR;
   }
 
-  /** Whether both describe one inode, with no change between them that the kernel has stamped. */
+  /** Whether both describe the same inode, with the same size and ctime. */
   boolean isUnchangedSince(Status earlier) {
     return inode == earlier.inode && size == earlier.size && changed.equals(earlier.changed);
   }

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Carries out the steps of one pass on the receiver. None of them can lead out of the copy. */
+/**
+ * Executes, on the receiver, the steps that the sender writes in one pass of a tree copy. No step
+ * can reach outside the copy. The pool is a directory of numbered hard links to some of its files.
+ */
 final class Steps {
   private final DataInputStream in;
   private final Directory pool;
@@ -23,7 +26,7 @@ final class Steps {
     this.last = last;
   }
 
-  /** Returns when the sender has left the root. */
+  /** Executes steps until the sender leaves the root directory. */
   void run(Directory root) throws IOException {
     directories.add(root);
     path.add("");

@@ -9,8 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps a copy of the tree of a {@link TreeSender}. It remembers the last pass only in memory, so
- * after a crash or a failed pass it looks at what is really on its disk. For one thread at a time.
+ * Maintains a copy of the directory tree that a {@link TreeSender} sends in incremental passes. It
+ * remembers the previous pass only in memory, so after a crash or a failed pass it rescans its
+ * disk. For one thread at a time.
  */
 public final class TreeReceiver {
   private final Path root;
@@ -19,11 +20,11 @@ public final class TreeReceiver {
   private long lastPass;
 
   /**
-   * Creates one for a copy that may exist already. Nobody else may change the two directories.
+   * Creates a receiver for a copy that may exist already. Nothing else may change root or pool.
    *
-   * @param pool a directory on the root's mount, outside the tree, for further names of some files;
-   *     it must be deleted before the copy is used
-   * @param scratch a folder on a disk, for sorting large directories
+   * @param pool a directory outside the tree but on the same mount, for extra hard links to large
+   *     or hard-linked files; it must be deleted before the copy is used
+   * @param scratch a directory on disk, for sorting large directories
    */
   public TreeReceiver(Path root, Path pool, Path scratch) {
     this.root = root;
@@ -31,12 +32,12 @@ public final class TreeReceiver {
     this.scratch = scratch;
   }
 
-  /** Takes one pass, and returns when the copy is on the disk. The streams should be buffered. */
+  /** Receives one pass, and returns when the copy is synced. The streams should be buffered. */
   public void receive(InputStream in, OutputStream out) throws IOException {
     take(new DataInputStream(in), new DataOutputStream(out), true);
   }
 
-  /** Takes one pass without changing the copy, and fails if it would have to. */
+  /** Receives one pass without changing the copy, and fails if the copy differs. */
   public void compare(InputStream in, OutputStream out) throws IOException {
     take(new DataInputStream(in), new DataOutputStream(out), false);
   }

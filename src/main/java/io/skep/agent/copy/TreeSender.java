@@ -13,15 +13,16 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one tree to a {@link TreeReceiver}, and remembers between passes what that has. After a
- * failed pass it remembers nothing, and asks. For one thread at a time.
+ * Sends a directory tree to a {@link TreeReceiver} in incremental passes, and remembers between
+ * them what the receiver has. After a failed pass it asks the receiver for a new listing. For one
+ * thread at a time.
  */
 public final class TreeSender implements Closeable {
   /**
-   * What one pass is to do.
+   * The parameters of one pass.
    *
-   * @param last whether the tree is at rest and the copy must be exact; a change is then an error
-   * @param progress gets the size on the disk of each part of the tree that has been dealt with
+   * @param last whether the tree no longer changes and the copy must be exact; a change is an error
+   * @param progress receives the size on disk of each part of the tree that has been processed
    */
   public record Pass(Path root, boolean last, Owners owners, LongConsumer progress) {}
 
@@ -32,18 +33,18 @@ public final class TreeSender implements Closeable {
   private long lastPass;
 
   /**
-   * Creates one that knows nothing yet.
+   * Creates a sender that knows nothing about the receiver yet.
    *
-   * @param scratch a folder on a disk, which needs about 200 bytes for each file and a thousandth
-   *     of the tree's size
-   * @param clock that by which the kernel stamps files
+   * @param scratch a directory on disk, which needs about 200 bytes per file plus a thousandth of
+   *     the tree's size
+   * @param clock the clock that the kernel uses for file timestamps
    */
   public TreeSender(Path scratch, InstantSource clock) {
     this.scratch = scratch;
     this.clock = clock;
   }
 
-  /** Returns when the receiver has the tree on its disk. The streams should be buffered. */
+  /** Sends one pass, and returns once the receiver has synced. The streams should be buffered. */
   public void send(Pass pass, InputStream from, OutputStream to) throws IOException {
     DataInputStream in = new DataInputStream(from);
     DataOutputStream out = new DataOutputStream(to);
@@ -58,7 +59,7 @@ public final class TreeSender implements Closeable {
       out.flush();
       Stamps stamps = new Stamps(root.inode(), clock, pass.last());
       if (known == 0 && !pass.last()) {
-        root.inode().syncFileSystem(); // Much faster than writing back each new file by itself.
+        root.inode().syncFileSystem(); // Much faster than writing back each new file separately.
       }
       if (!in.readBoolean() || index == null || pieces == null) {
         close();
@@ -84,7 +85,7 @@ public final class TreeSender implements Closeable {
     }
   }
 
-  /** Forgets the last pass, and frees its files. */
+  /** Forgets the previous pass, and frees the temporary files. */
   @Override
   public void close() throws IOException {
     lastPass = 0;

@@ -8,17 +8,17 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Measures and deletes trees that containers have made, of any depth and with any names. */
+/** Measures and deletes directory trees of any depth and with any names, such as volumes. */
 public final class Trees {
-  /** Beyond so many, a file with several names counts once for each, which is the safe side. */
+  /** Beyond this many hard-linked files, each link is counted, which overestimates the size. */
   private static final int MOST_LINKED = 100_000;
 
-  /** What a tree takes on its disk, with its root. */
+  /** The disk usage of a tree, including its root. */
   public record Size(long bytes, long files) {}
 
   private Trees() {}
 
-  /** Counts as {@code du} does. Fails at a mount in the tree. */
+  /** Measures a tree as {@code du} does. Fails if the tree contains a mount point. */
   public static Size measure(Path root) throws IOException {
     var counter =
         new Walk.Visitor() {
@@ -49,7 +49,6 @@ public final class Trees {
     return new Size(counter.bytes, counter.files);
   }
 
-  /** Whether a directory has no entries. */
   public static boolean isEmpty(Path root) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory directory = Directory.open(kernel, root)) {
@@ -57,7 +56,7 @@ public final class Trees {
     }
   }
 
-  /** Whether a directory is on the same mount as one above it, so that a rename reaches it. */
+  /** Whether a directory is on the same mount as an ancestor, so that renames between them work. */
   public static boolean isOnMountOf(Path directory, Path above) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory inner = Directory.open(kernel, directory);
@@ -67,7 +66,7 @@ public final class Trees {
     }
   }
 
-  /** Returns what a copy may use of the directory's file system. */
+  /** Returns the space that a copy may use on the directory's file system. */
   public static Room room(Path directory) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory opened = Directory.open(kernel, directory)) {
@@ -75,7 +74,7 @@ public final class Trees {
     }
   }
 
-  /** Deletes a directory with all in it, if it exists. */
+  /** Deletes a directory recursively, if it exists. */
   public static void delete(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try (Kernel kernel = new Kernel();
@@ -86,7 +85,6 @@ public final class Trees {
     }
   }
 
-  /** Deletes all that is in a directory. */
   static void clear(Directory root) throws IOException {
     Walk.unsorted(
         root,

@@ -6,23 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Visits all that is below a directory, while it may change, and never leaves its mount. */
+/** Walks a directory tree depth-first. Tolerates concurrent changes, and fails at a mount point. */
 final class Walk {
-  /** Each level takes a descriptor. */
+  /** Limited because each level holds a file descriptor. */
   static final int DEEPEST = 10_000;
 
-  /** Is told what the walk finds. The root has an empty name. */
+  /** Receives the entries of the tree. The root has an empty name. */
   interface Visitor {
-    /** Visits anything but a directory. */
+    /** Visits any entry that is not a directory. */
     void file(Directory parent, String name, Status status) throws IOException;
 
     default void enter(Directory directory, String name, Status status) throws IOException {}
 
-    /** Ends the directory that was entered last. */
+    /** Called after the contents of a directory; {@code parent} is null for the root. */
     default void leave(Directory directory, @Nullable Directory parent, String name)
         throws IOException {}
 
-    /** A name was listed, and then removed or replaced. */
+    /** Called if a listed name was removed or replaced before it could be visited. */
     default void vanished() throws IOException {}
   }
 
@@ -40,12 +40,12 @@ final class Walk {
     this.scratch = scratch;
   }
 
-  /** Walks in the order of the names. Large directories are sorted in the scratch folder. */
+  /** Walks in the order of the names. Large directories are sorted in the scratch directory. */
   static void sorted(Directory root, Path scratch, Visitor visitor) throws IOException {
     new Walk(visitor, scratch).run(root);
   }
 
-  /** Walks in any order, and so needs no room on a disk. */
+  /** Walks in file system order, which needs no temporary disk space. */
   static void unsorted(Directory root, Visitor visitor) throws IOException {
     new Walk(visitor, null).run(root);
   }

@@ -7,37 +7,41 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * The form of a pass.
+ * The wire format of one pass of an incremental tree copy.
  *
- * <p>The sender names its last pass. If the receiver does not remember that one, it answers with a
- * {@link Description} of its copy. Then come the {@link Step}s, in the order of the tree, and the
- * receiver confirms the last one when all is on its disk.
+ * <p>The sender starts with the ID of its previous pass. If the receiver does not remember that
+ * pass, it responds with a {@link Description} of its copy. Then come the {@link Step}s, in tree
+ * order, and the receiver confirms the pass once everything is on its disk.
  */
 final class Wire {
   private static final int LONGEST_NAME = 255;
   private static final int LONGEST_TEXT = 4095;
 
-  /** What the receiver does next. A name is one in the directory that it has entered last. */
+  /**
+   * An instruction for the receiver; each comment lists the fields that follow the code. Names are
+   * relative to the directory entered last. The pool is the receiver's directory of numbered hard
+   * links, through which it reuses renamed and hard-linked files.
+   */
   enum Step {
     /** Name, and whether to create that directory. */
     ENTER('e'),
-    /** The directory's attributes, and its {@link Checksum}. That of the root ends the pass. */
+    /** The directory's attributes and {@link Checksum}. Leaving the root ends the pass. */
     LEAVE('l'),
-    /** Name; with all that is below it. */
+    /** Name of the entry to delete recursively. */
     REMOVE('r'),
-    /** Name, and the number of a file in the pool that gets this name too. */
+    /** Name, and the number of the pool file to link under that name. */
     LINK('k'),
-    /** Name, and the number under which the pool gets that file. */
+    /** Name, and the number under which to link that file into the pool. */
     POOL('p'),
     /** Name, and whether to create that regular file; then its changes, up to {@link #CLOSE}. */
     OPEN('o'),
     /** A {@link Piece}, and its bytes. */
     WRITE('w'),
-    /** Offset and length. */
+    /** Offset and length of a hole. */
     PUNCH('h'),
-    /** Size and attributes. */
+    /** The file's size and attributes. */
     CLOSE('c'),
-    /** Name, whether to create that file of another type, link target, device and attributes. */
+    /** A symbolic link or special file: name, whether to create it, target, device, attributes. */
     NODE('n');
 
     private static final Step[] ALL = values();
@@ -89,7 +93,7 @@ final class Wire {
     return text;
   }
 
-  /** Reads a name that cannot lead out of its directory. */
+  /** Reads a file name, and rejects any that could escape its directory. */
   static String readName(DataInputStream in) throws IOException {
     String name = readText(in);
     if (name.isEmpty()
@@ -120,7 +124,7 @@ final class Wire {
     return time(in.readLong(), in.readInt());
   }
 
-  /** Takes any numbers; some file systems store years that Java does not. */
+  /** Clamps the values, because some file systems store years outside of Java's range. */
   static Instant time(long seconds, int nanos) {
     return Instant.ofEpochSecond(
         Math.clamp(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),

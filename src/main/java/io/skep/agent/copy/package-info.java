@@ -3,8 +3,8 @@
  * {@link io.skep.agent.copy.TreeSender} and {@link io.skep.agent.copy.TreeReceiver} are the two
  * ends.
  *
- * <p>Containers change the tree meanwhile, so every step goes from an open directory to one name in
- * it, and follows no link. A name is a string with one character for each of its bytes.
+ * <p>Containers may change the tree during a pass, so every operation is relative to an open
+ * directory and follows no symbolic link. File names are strings with one character per byte.
  */
 @NullMarked
 package io.skep.agent.copy;

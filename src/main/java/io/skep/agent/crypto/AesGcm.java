@@ -14,23 +14,20 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts or decrypts a sequence of messages with AES-256-GCM, in place. A message's nonce is its
- * number, so a key serves one sequence only, and a lost or repeated message is noticed. For one
- * thread.
+ * sequence number, so a key must be used for one sequence only, and a lost or repeated message is
+ * detected. Not thread-safe.
  */
 public abstract sealed class AesGcm implements AutoCloseable {
-  /** The length of a key, in bytes. */
   public static final int KEY = 32;
 
-  /** The length of the tag that follows each message, in bytes. */
   public static final int TAG = 16;
 
-  /** The most bytes that a message may have. */
   public static final int LARGEST = Libcrypto.LARGEST;
 
   private final ByteBuffer nonce = ByteBuffer.allocate(12);
   private long messages;
 
-  /** Returns the fastest one that this host has. */
+  /** Returns an implementation that uses OpenSSL if the host has it, and otherwise the JDK. */
   public static AesGcm create(byte[] key) {
     if (key.length != KEY) {
       throw new IllegalArgumentException("key: " + key.length + " bytes (expected: " + KEY + ")");
@@ -38,12 +35,12 @@ public abstract sealed class AesGcm implements AutoCloseable {
     return Libcrypto.isPresent() ? new Native(key) : new OfJdk(key);
   }
 
-  /** Encrypts the next message, and writes its tag behind it. */
+  /** Encrypts the next message, and writes its authentication tag after it. */
   public void seal(byte[] bytes, int offset, int length) {
     var _ = apply(true, next(), bytes, offset, length);
   }
 
-  /** Decrypts the next message, which its tag follows; returns false if they do not match. */
+  /** Decrypts the next message, which is followed by its tag; false if authentication fails. */
   public boolean open(byte[] bytes, int offset, int length) {
     return apply(false, next(), bytes, offset, length);
   }

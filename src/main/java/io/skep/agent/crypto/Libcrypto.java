@@ -15,10 +15,10 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host's OpenSSL. The JDK uses the processor's instructions for AES and SHA only in code from
- * its optimizing compiler, which the daemon does without on small hosts.
+ * Bindings to the host's OpenSSL. The JDK uses the CPU's AES and SHA instructions only in code from
+ * its optimizing compiler (C2), which the daemon turns off on small hosts.
  *
- * <p>The functions read and write arrays in place and hold up the garbage collector meanwhile, so
+ * <p>The functions access Java arrays in place and block the garbage collector while they run, so
  * callers pass at most {@link #LARGEST} bytes at a time.
  */
 final class Libcrypto {
@@ -32,7 +32,7 @@ final class Libcrypto {
     return LIBRARY.isPresent();
   }
 
-  /** The functions, linked at the first use. */
+  /** OpenSSL's EVP functions, linked on first use. */
   static final class Evp {
     static final MethodHandle AES_256_GCM = link("EVP_aes_256_gcm", "p");
     static final MethodHandle CIPHER_NEW = link("EVP_CIPHER_CTX_new", "p");
@@ -51,14 +51,13 @@ final class Libcrypto {
     private Evp() {}
   }
 
-  /** Throws unless a function has reported success. */
+  /** Throws unless the result is 1, OpenSSL's code for success. */
   static void check(int result) {
     if (result != 1) {
       throw new IllegalStateException("libcrypto has failed with " + result);
     }
   }
 
-  /** Returns what to throw for the failure of a method handle. */
   static RuntimeException unchecked(Throwable failure) {
     return failure instanceof RuntimeException same ? same : new IllegalStateException(failure);
   }

@@ -7,26 +7,23 @@ import java.lang.foreign.MemorySegment;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Computes SHA-256 of one input after the other. For one thread. */
+/** Computes SHA-256 hashes; reusable for one input after another. Not thread-safe. */
 public sealed interface Sha256 extends AutoCloseable {
-  /** The length of a hash, in bytes. */
   int LENGTH = 32;
 
-  /** Returns the fastest one that this host has. */
+  /** Returns an implementation that uses OpenSSL if the host has it, and otherwise the JDK. */
   static Sha256 create() {
     return Libcrypto.isPresent() ? new Native() : new OfJdk();
   }
 
-  /** Adds bytes to the input. */
   void update(byte[] bytes, int offset, int length);
 
-  /** Returns the hash of the input, and begins a new one. */
+  /** Returns the hash of the input so far, and resets for the next input. */
   byte[] digest();
 
   @Override
   void close();
 
-  /** That of the JDK. */
   final class OfJdk implements Sha256 {
     private final MessageDigest digest;
 
@@ -52,7 +49,6 @@ public sealed interface Sha256 extends AutoCloseable {
     public void close() {}
   }
 
-  /** That of OpenSSL. */
   final class Native implements Sha256 {
     private MemorySegment context;
 

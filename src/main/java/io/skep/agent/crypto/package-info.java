@@ -1,4 +1,4 @@
-/** Encryption and hashing of bulk data, at native speed even without the optimizing compiler. */
+/** Encrypts and hashes bulk data with OpenSSL, which is fast even without the C2 JIT compiler. */
 @NullMarked
 package io.skep.agent.crypto;
 

@@ -3,7 +3,7 @@ package io.skep.agent.csi;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** A driver is missing, does not answer, or has refused a call. The message is for users. */
+/** A CSI volume driver is missing, unresponsive or rejected a call. The message is for users. */
 public final class DriverException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int LONGEST = 1_000;
@@ -12,7 +12,7 @@ public final class DriverException extends RuntimeException {
     super(message);
   }
 
-  /** Returns the message as it may be stored: short, and without these secrets. */
+  /** Returns the message in a form that is safe to store: truncated, with these secrets masked. */
   public String words(Collection<String> secrets) {
     String words = String.valueOf(getMessage());
     for (String secret :

@@ -3,28 +3,28 @@ package io.skep.agent.csi;
 import java.nio.file.Path;
 
 /**
- * Where a driver listens, and where it mounts volumes.
+ * The socket of a CSI volume driver, and the directories in which it mounts volumes.
  *
- * @param staged the folder for staging, as the driver sees it
- * @param published the folder for publishing, as the driver sees it
- * @param onHost the latter as the engine sees it
- * @param sharesPaths whether the driver sees this host's folders, which must then be made for it
+ * @param staged the staging directory, as the driver sees it
+ * @param published the publish directory, as the driver sees it
+ * @param onHost the publish directory, as the Docker Engine sees it
+ * @param sharesPaths whether the driver uses the host's directories, which Skep must then create
  */
 public record DriverPlace(
     String name, Path socket, Path staged, Path published, Path onHost, boolean sharesPaths) {
 
-  /** Returns the place of a driver that runs on the host, or has this folder mounted from it. */
+  /** Returns the paths of a driver that runs on the host, or has this host directory mounted. */
   public static DriverPlace ofSocket(String name, Path socket, Path folder) {
     Path published = folder.resolve("published");
     return new DriverPlace(name, socket, folder.resolve("staged"), published, published, true);
   }
 
   /**
-   * Returns the place of a managed plugin. These are the paths that Swarm uses, which plugins
-   * expect; the engine's layout below its data root is no promised interface.
+   * Returns the paths of a managed Docker plugin. They are those that Docker Swarm uses, which
+   * plugins expect. The engine's layout below its data root is not a stable interface.
    *
-   * @param propagated the plugin's folder whose mounts the host sees
-   * @param own the engine's folder of the plugin
+   * @param propagated the plugin's PropagatedMount, whose mounts are visible on the host
+   * @param own the engine's directory for the plugin
    */
   public static DriverPlace ofPlugin(String name, Path socket, Path propagated, Path own) {
     Path usual = Path.of("/data/published");

@@ -7,30 +7,26 @@ import io.skep.protocol.VolumeHandle;
 import java.util.Map;
 
 /**
- * A connection to a driver on this host, with a deadline for all of its calls. Each method blocks,
- * may be repeated, and throws {@link DriverException}.
+ * A connection to a CSI volume driver on this host, with one deadline for all of its calls. Each
+ * method blocks, is idempotent, and throws {@link DriverException}.
  */
 public interface VolumeDriver extends AutoCloseable {
 
-  /**
-   * A volume that was created.
-   *
-   * @param detaches whether the driver attaches it to nodes, and so can cut one off
-   */
+  /** A new volume, and whether its driver can detach it from a node to revoke access. */
   record Created(VolumeInfo info, boolean detaches) {}
 
-  /** Where the engine finds a mounted volume. */
+  /** A mounted volume, with the path at which the Docker Engine finds it. */
   interface Mounted {
     String path();
 
-    /** Whether that is a block device, and not a folder. */
+    /** Whether the path is a block device instead of a directory. */
     boolean isDevice();
 
-    /** Whether the mount is known to be there still. Its folder outlasts it. */
+    /** Whether the volume is known to be still mounted. The directory remains after an unmount. */
     boolean isIntact();
   }
 
-  /** Returns what the driver says of this node. */
+  /** Returns the driver's information about this node. */
   CsiInfo describe();
 
   Created create(VolumeSpec spec, Map<String, String> secrets);
@@ -38,16 +34,16 @@ public interface VolumeDriver extends AutoCloseable {
   /** Destroys the volume's data. */
   void delete(VolumeHandle volume);
 
-  /** Attaches it to the node that the driver knows by this id, and returns the publish context. */
+  /** Attaches the volume to the node with this driver-specific ID; returns the publish context. */
   Map<String, String> attach(VolumeHandle volume, String node);
 
-  /** Detaches it, and returns whether the driver does such things at all. */
+  /** Detaches the volume, and returns whether the driver supports detaching at all. */
   boolean detach(VolumeHandle volume, String node);
 
-  /** Stages it on this node, and publishes it for tasks that write, or for those that do not. */
+  /** Stages the volume on this node, and publishes it read-write or read-only. */
   Mounted mount(VolumeHandle volume, boolean writes);
 
-  /** Takes back what was published for a writer, if readers have a mount of their own. */
+  /** Unpublishes the read-write mount, if read-only tasks have a separate mount. */
   void unmountWriter(VolumeHandle volume);
 
   void unmount(VolumeHandle volume);

@@ -2,9 +2,8 @@ package io.skep.agent.csi;
 
 import java.util.List;
 
-/** The drivers on this host. Thread-safe; the methods block. */
+/** The CSI volume drivers on this host. Thread-safe; the methods block. */
 public interface VolumeDrivers {
-  /** Those of a host that has none. */
   VolumeDrivers NONE =
       new VolumeDrivers() {
         @Override
@@ -18,23 +17,18 @@ public interface VolumeDrivers {
         }
       };
 
-  /** Returns the names of those that can mount volumes here. */
+  /** Returns the names of the drivers that can mount volumes on this host. */
   List<String> names();
 
   /**
-   * Returns the places of those that are enabled plugins of the engine, without calling them.
+   * Returns the paths of the drivers that are enabled Docker plugins, without calling the drivers.
    *
-   * @throws DriverException if the engine does not tell
+   * @throws DriverException if the Docker Engine cannot list its plugins
    */
   default List<DriverPlace> pluginPlaces() {
     return List.of();
   }
 
-  /**
-   * Connects to a driver.
-   *
-   * @param deadline by {@link System#nanoTime}; nothing is sent after it
-   * @throws DriverException if there is no such driver
-   */
+  /** Connects to a driver; throws if it is missing. No request is sent after the deadline. */
   VolumeDriver open(String name, long deadline);
 }

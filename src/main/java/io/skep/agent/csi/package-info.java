@@ -1,4 +1,4 @@
-/** What Skep needs of a CSI driver. */
+/** The interfaces through which the agent uses CSI (Container Storage Interface) volume drivers. */
 @NullMarked
 package io.skep.agent.csi;
 

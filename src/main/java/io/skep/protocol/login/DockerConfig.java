@@ -13,37 +13,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The logins of {@code docker login}, from a {@code config.json} and its credential helpers. */
+/** Reads the logins of {@code docker login} from {@code config.json} or credential helpers. */
 public final class DockerConfig {
-  /** What a helper prints that has no login for a registry. */
+  /** What a credential helper prints if it has no login for a registry. */
   public static final String NOT_FOUND = "credentials not found";
 
   private static final String HUB = "https://index.docker.io/v1/";
 
   /** Runs credential helpers. */
   public interface Helpers {
-    /** Returns what {@code PROGRAM get} prints; empty if it has no login for this server. */
+    /** Returns the output of {@code PROGRAM get}; empty if it has no login for the server. */
     Optional<String> get(String program, String server) throws IOException;
   }
 
   private final JsonNode config;
 
-  /**
-   * Reads the text of a file, which may be empty.
-   *
-   * @param origin names it in errors
-   */
+  /** Parses a file's text, which may be empty. {@code origin} names the file in errors. */
   public DockerConfig(String text, String origin) throws IOException {
     config = parse(text, origin);
   }
 
-  /** Returns the name under which Docker keeps the login for an image. */
+  /** Returns the server name under which Docker stores the login for an image's registry. */
   public static String server(String image) {
     String host = ImageName.registry(image);
     return host.isEmpty() ? HUB : host;
   }
 
-  /** Returns the host and port in the name of a server. */
+  /** Returns the host and port of a server name, without scheme and path. */
   public static String host(String server) {
     return server.replaceFirst("^https?://", "").split("/", 2)[0];
   }
@@ -57,7 +53,7 @@ public final class DockerConfig {
         : header(asked(helpers, "docker-credential-" + store, server), server);
   }
 
-  /** The same for a login that the file has itself. */
+  /** Like {@link #login}, but reads only the file's {@code auths}, and runs no helper. */
   public Optional<String> written(String server) throws IOException {
     return header(stored(config.path("auths"), server), server);
   }
@@ -115,7 +111,7 @@ public final class DockerConfig {
         : login.put("username", user).put("password", secret);
   }
 
-  @SuppressWarnings("UnusedException") // its message would quote the text
+  @SuppressWarnings("UnusedException") // the parser's message could quote a password
   private static JsonNode parse(String text, String origin) throws IOException {
     try {
       return PlainJson.MAPPER.readTree(text);

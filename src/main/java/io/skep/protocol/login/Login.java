@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * A login for a registry. What is missing is empty.
+ * The credentials for a registry. Missing fields are empty strings.
  *
- * @param identityToken is exchanged for a token, in place of a password
- * @param registryToken is shown to the registry as it is
- * @param server the registry for which its client has it
+ * @param identityToken a refresh token, which is exchanged for an access token
+ * @param registryToken a bearer token, which is sent to the registry as it is
+ * @param server the registry that the credentials are for, according to the client
  */
 public record Login(
     String username, String password, String identityToken, String registryToken, String server) {
@@ -28,7 +28,7 @@ public record Login(
   private static final Pattern HUB =
       Pattern.compile("(?:index\\.|registry-1\\.)?docker\\.io|(?:registry\\.)?hub\\.docker\\.com");
 
-  /** Reads the value of {@code X-Registry-Auth}. Like the engine, it takes garbage for none. */
+  /** Parses {@code X-Registry-Auth}. As in Docker Engine, a malformed value means no login. */
   public static Login of(String header) {
     Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
@@ -48,12 +48,12 @@ public record Login(
         fields.getOrDefault("serveraddress", ""));
   }
 
-  /** Whether it is no login, as a client sends it that has none. */
+  /** Whether there are no credentials, as in the header of a client that is not logged in. */
   public boolean isEmpty() {
     return (username + password + identityToken + registryToken).isEmpty();
   }
 
-  /** Whether it is meant for the registry of this image: it names that one, or no host at all. */
+  /** Whether the login may be for the image's registry: it is empty, or names no other host. */
   public boolean isFor(String image) {
     String host = DockerConfig.host(server.toLowerCase(Locale.ROOT));
     return isEmpty()

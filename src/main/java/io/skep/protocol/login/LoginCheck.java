@@ -6,26 +6,21 @@ import java.util.Optional;
 /** Asks registries whether they accept a login. */
 @FunctionalInterface
 public interface LoginCheck {
-  /** For a manager without an engine. */
+  /** The check of a manager without a Docker Engine, which cannot reach registries. */
   LoginCheck NONE = (_, _) -> Verdict.UNKNOWN;
 
-  /** What the registry says. */
   enum Verdict {
-    /** It shows the image, or says that it has no such tag. */
+    /** The registry returned the image, or reported that the tag does not exist. */
     ACCEPTED,
     REFUSED,
-    /** It does not answer, or fails. */
+    /** The registry did not respond, or failed. */
     UNKNOWN
   }
 
-  /**
-   * Blocks for some seconds at most.
-   *
-   * @param login the value of {@code X-Registry-Auth}; empty for none
-   */
+  /** Tests an {@code X-Registry-Auth} value (empty for no login). Blocks a few seconds at most. */
   Verdict of(String image, String login);
 
-  /** Returns the answer of {@code GET /distribution/{name}/json}; empty if it fails. Blocks. */
+  /** Returns the response of {@code GET /distribution/{name}/json}; empty on failure. Blocks. */
   default Optional<JsonNode> describe(String image, String login) {
     return Optional.empty();
   }

@@ -4,16 +4,17 @@ import io.skep.protocol.login.LoginCheck.Verdict;
 import java.util.List;
 import java.util.function.Function;
 
-/** The rule that a login which works is never replaced by one that does not. */
+/** Chooses a service's registry login, so that a working one is never replaced by a broken one. */
 public final class LoginChoice {
   private LoginChoice() {}
 
   /**
-   * Returns the wanted login, unless the registry refuses it and accepts another one. An empty
-   * login replaces only one that is refused, since it may suffice for this image and not for the
-   * next. All logins are values of {@code X-Registry-Auth}.
+   * Returns the requested login, unless the registry refuses it and accepts a fallback. An empty
+   * requested login is returned only if all usable fallbacks are refused, because anonymous access
+   * may suffice for this image but not for the next. All logins are values of {@code
+   * X-Registry-Auth}.
    *
-   * @param others the most promising first
+   * @param others the fallback logins, in order of preference
    */
   public static String of(
       String image, String wanted, List<String> others, Function<String, Verdict> registry) {

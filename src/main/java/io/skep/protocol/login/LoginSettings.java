@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The settings of {@code skep.node-login}.
+ * The settings of {@code skep.node-login}, which let a node pull with its own Docker logins.
  *
- * @param registries hosts, each with an optional path; none if the node uses no login of its own
- * @param directory has Docker's {@code config.json}; empty to find it
+ * @param registries the hosts, each with an optional path, for which the node may use its logins
+ * @param directory the directory of Docker's {@code config.json}; empty to search the usual places
+ * @param timeout how long a credential helper may run
  */
 public record LoginSettings(List<String> registries, Optional<Path> directory, Duration timeout) {
   private static final String SECTION = "skep.node-login";
@@ -21,11 +22,7 @@ public record LoginSettings(List<String> registries, Optional<Path> directory, D
           "(?:localhost|[\\w-]+(?:\\.[\\w-]+)+|[\\w-]+(?=:)|\\[[\\p{XDigit}:]+])(?::\\d{1,5})?"
               + "(?:/[a-z0-9][a-z0-9._-]*)*");
 
-  /**
-   * Reads them from the daemon's settings.
-   *
-   * @throws IllegalArgumentException with the value and what was expected
-   */
+  /** Parses the daemon's settings; throws {@link IllegalArgumentException} for an invalid value. */
   public static LoginSettings of(Config all) {
     Config own = all.getConfig(SECTION);
     List<String> registries = List.copyOf(own.getStringList("registries"));

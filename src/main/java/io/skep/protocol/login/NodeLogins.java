@@ -9,25 +9,21 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides with which logins this node asks a registry: with the service's, and if that is missing
- * or refused, with its own, where the settings allow it. Thread-safe.
+ * Chooses the login for this node's requests to a registry: first the login stored in the service,
+ * and if that is missing or refused, the node's own, where the settings allow it. Thread-safe.
  */
 public final class NodeLogins {
-  /** Those of a node that has no login of its own. */
+  /** For a node that has no logins of its own. */
   public static final NodeLogins NONE =
       new NodeLogins(new LoginSettings(List.of(), Optional.empty(), Duration.ZERO));
 
   /** A request to a registry. */
   public interface Attempt<T> {
-    /** Makes it with this value of {@code X-Registry-Auth}, which is empty for no login. */
+    /** Sends the request with this {@code X-Registry-Auth} value; empty for no login. */
     T with(String login) throws InterruptedException;
   }
 
-  /**
-   * The last attempt.
-   *
-   * @param remark to append to a refusal, which it explains; else empty
-   */
+  /** The last attempt's result, and a hint to append to the error if refused (else empty). */
   public record Tried<T>(T result, String remark) {}
 
   private final LoginSettings settings;
@@ -35,7 +31,6 @@ public final class NodeLogins {
   private final LongSupplier nanos;
   private final Map<String, OwnLogin> own = new ConcurrentHashMap<>();
 
-  /** Uses the daemon's environment. */
   public NodeLogins(LoginSettings settings) {
     this(settings, System.getenv(), System::nanoTime);
   }
@@ -52,7 +47,7 @@ public final class NodeLogins {
   }
 
   /**
-   * Makes a request with one login after the other, until the registry does not refuse one. Blocks.
+   * Sends a request with each login in turn, until the registry does not refuse one. Blocks.
    *
    * @param stored the service's login; empty for none. As in Docker Swarm, it is tried whichever
    *     registry it names.
@@ -84,7 +79,7 @@ public final class NodeLogins {
             server -> new OwnLogin(server, settings, environment, nanos));
     OwnLogin.Answer answer = source.get("");
     String refused = "";
-    // The login that the node has kept may have expired, so it is looked up once more.
+    // The node's cached login may have expired, so look it up again after a refusal.
     for (int round = 0; round < 2 && isNew(answer, refused); round++) {
       T result = attempt.with(answer.login());
       if (!isRefusal.test(result)) {
@@ -93,7 +88,7 @@ public final class NodeLogins {
       refused = answer.login();
       answer = round == 0 ? source.get(refused) : answer;
     }
-    // A public image needs no login.
+    // If the service has no login, try anonymously, because a public image needs none.
     return new Tried<>(
         withStored.isPresent() ? withStored.get() : attempt.with(""),
         answer.login().isEmpty()

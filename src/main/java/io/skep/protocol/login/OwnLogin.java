@@ -14,20 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's login for one registry. Only one helper runs for it at a time. Thread-safe. */
+/**
+ * Looks up and caches this node's own login for one registry, from Docker's {@code config.json}.
+ * Runs at most one credential helper at a time. Thread-safe.
+ */
 final class OwnLogin {
   private static final Logger LOG = LoggerFactory.getLogger(OwnLogin.class);
 
-  /** Unlike root's home, this directory is not hidden from the daemon by its systemd unit. */
+  /** Searched first, because the daemon's systemd unit hides root's home directory. */
   private static final Path BESIDE_SETTINGS = Path.of("/etc/skep/docker");
 
-  /** A login that works is used for this long before it is looked up again. */
   private static final Duration KEPT = Duration.ofMinutes(5);
 
-  /** After a failure, many tasks do not wait for a broken helper one after the other. */
+  /** Failures are cached too, so that tasks do not each wait for a broken credential helper. */
   private static final Duration REST = Duration.ofSeconds(5);
 
-  /** A value of {@code X-Registry-Auth}, or why there is none. The other one is empty. */
+  /** Either a value of {@code X-Registry-Auth} or an error message; the other field is empty. */
   record Answer(String login, String trouble) {
     /** Omits the login. */
     @Override
@@ -52,11 +54,7 @@ final class OwnLogin {
     this.nanos = nanos;
   }
 
-  /**
-   * Returns the last answer while it is fresh.
-   *
-   * @param refused a login that is to be looked up again; empty for none
-   */
+  /** Returns the cached result, unless it has expired or is the login that was just refused. */
   Answer get(String refused) throws InterruptedException {
     asking.lockInterruptibly();
     try {
@@ -89,6 +87,7 @@ final class OwnLogin {
             .findFirst()
             .orElse(null);
     if (directory == null) {
+      // systemd sets INVOCATION_ID for its services.
       boolean isHidden =
           environment.containsKey("INVOCATION_ID") && places.getLast().startsWith(home());
       return new Answer(
@@ -120,7 +119,7 @@ final class OwnLogin {
     return Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
   }
 
-  /** Helpers look for their own files in a home, and need none of Skep's variables. */
+  /** Returns the environment for credential helpers: with a HOME, without Skep's variables. */
   private Map<String, String> forHelpers(Path directory) {
     Map<String, String> variables = new HashMap<>(environment);
     variables.keySet().removeIf(name -> name.startsWith("SKEP_") || name.equals("NOTIFY_SOCKET"));

@@ -1,4 +1,4 @@
-/** Logins for registries: those of Docker's configuration, and which one a node tries. */
+/** Registry logins: reads them from Docker's configuration, and chooses which one a node uses. */
 @NullMarked
 package io.skep.protocol.login;
 

@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Hears which UDP ports of other hosts are closed, from their ICMP messages. It needs raw sockets:
- * a kernel sends one such message a second to each host, and under load that one concerns a packet
- * of an overlay network and not a probe. Without {@code CAP_NET_RAW} it hears nothing.
+ * Detects closed UDP ports of other hosts from their ICMP "port unreachable" messages.
+ *
+ * <p>Reads raw sockets, because a kernel sends only one such message per second to each host, and
+ * under load that message is about an overlay packet, not about our probe. Detects nothing without
+ * {@code CAP_NET_RAW}.
  */
 final class ClosedPorts implements AutoCloseable {
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
@@ -29,7 +31,6 @@ final class ClosedPorts implements AutoCloseable {
       function("recvfrom", LONG, INT, POINTER, LONG, INT, POINTER, POINTER);
   private static final MethodHandle CLOSE = function("close", INT, INT);
 
-  // Constants of the kernel's interface.
   private static final int IPV4 = 2;
   private static final int IPV6 = 10;
   private static final int RAW_AND_CLOSE_ON_EXEC = 3 | 0x80000;
@@ -37,11 +38,9 @@ final class ClosedPorts implements AutoCloseable {
   private static final int ICMP6 = 58;
   private static final int UDP = 17;
   private static final int NO_WAIT = 0x40;
-
-  /** The most messages that one call reads from a socket. */
   private static final int MOST_READ = 1024;
 
-  /** Enough for the headers of a message and of the packet that it quotes, in bytes. */
+  /** Enough for the headers of an ICMP message and of the packet that it quotes. */
   private static final int ROOM = 160;
 
   private final int ipv4;
@@ -62,7 +61,7 @@ final class ClosedPorts implements AutoCloseable {
     }
   }
 
-  /** Returns the ports that were reported as closed since the last call. */
+  /** Returns the ports that were reported as closed since the last call. Does not block. */
   Set<InetSocketAddress> take() {
     Set<InetSocketAddress> closed = new HashSet<>();
     try (Arena arena = Arena.ofConfined()) {
@@ -87,7 +86,7 @@ final class ClosedPorts implements AutoCloseable {
     return closed;
   }
 
-  /** Reads an ICMP message with its IP header. Packets with IP options do not count. */
+  /** Parses an ICMP message with its IP header. Ignores packets with IP options. */
   static Optional<InetSocketAddress> ofIpv4(byte[] packet) throws UnknownHostException {
     boolean isPortUnreachable =
         packet.length >= 52
@@ -101,7 +100,7 @@ final class ClosedPorts implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Reads an ICMPv6 message, which comes without its IP header. */
+  /** Parses an ICMPv6 message, which arrives without its IP header. */
   static Optional<InetSocketAddress> ofIpv6(byte[] sender, byte[] message)
       throws UnknownHostException {
     boolean isPortUnreachable =
@@ -110,9 +109,10 @@ final class ClosedPorts implements AutoCloseable {
   }
 
   /**
-   * Only the word of the host itself counts, and not that of a firewall on the way.
+   * Returns the destination of the quoted packet; empty unless that host itself sent the message,
+   * because a firewall on the way may send one too.
    *
-   * @param at the place of the quoted destination, which the UDP header follows
+   * @param at the offset of the quoted destination address, which the UDP header follows
    */
   private static Optional<InetSocketAddress> port(byte[] sender, byte[] message, int at)
       throws UnknownHostException {

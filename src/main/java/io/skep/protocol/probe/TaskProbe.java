@@ -8,47 +8,45 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A datagram that asks a host whether the containers of some tasks still run. It goes to the UDP
- * port of overlay networks, which is open between nodes, and which takes it for an invalid packet.
+ * A UDP request that asks a host whether the containers of some tasks still run. It is sent to the
+ * VXLAN port, which is open between nodes; VXLAN treats it as an invalid packet.
  *
- * <p>The answer has one byte for each task, so it is smaller than the question, and tells nothing
- * to a sender who does not know the tasks.
+ * <p>The response has one byte per task, so it is smaller than the request, and reveals nothing to
+ * a sender who does not know the task IDs.
  *
- * @param number chosen at random and repeated in the answer, so that a stranger cannot forge one
- * @param tasks their ids, at most {@link #MOST_TASKS}
+ * @param number a random value that the response repeats, so that third parties cannot forge one
+ * @param tasks the task IDs, at most {@link #MOST_TASKS}
  */
 public record TaskProbe(long number, List<String> tasks) {
-  /** The first four bytes of questions and answers: {@code SKEP}. */
+  /** The first four bytes of requests and responses: {@code SKEP}. */
   public static final int MAGIC = 0x534b_4550;
 
-  /** So many ids fit into a datagram that needs no fragments. */
+  /** The number of task IDs that fit into a datagram without IP fragmentation. */
   public static final int MOST_TASKS = 40;
 
-  /** No datagram is longer, in bytes. */
   public static final int MOST_BYTES = 4096;
 
-  // The next four bytes. The first three stay 0, as VXLAN has the network's identifier there.
+  // The message types, in bytes 4 to 7. Bytes 4 to 6 stay 0, because VXLAN has its VNI there.
   private static final int QUESTION = 1;
   private static final int ANSWER = 2;
 
   private static final int HEAD = 16;
 
-  /** What a host says of a task. */
+  /** The state of a task's container, as its host reports it. */
   public enum Finding {
-    /** The host has never seen its container's process. */
+    /** The host has never seen the container's process. */
     UNKNOWN,
     RUNS,
     ENDED
   }
 
-  /** The findings for the tasks of the probe with this number, in their order. */
+  /** The response to the probe with the same nonce: one state per task, in the probe's order. */
   public record Answer(long number, List<Finding> findings) {
-    /** Copies the list. */
     public Answer {
       findings = List.copyOf(findings);
     }
 
-    /** Reads a datagram; empty if it is no answer. */
+    /** Parses a datagram; empty if it is not a response. */
     public static Optional<Answer> read(ByteBuffer datagram) {
       if (!begins(datagram, ANSWER)) {
         return Optional.empty();
@@ -67,12 +65,11 @@ public record TaskProbe(long number, List<String> tasks) {
     }
   }
 
-  /** Copies the list. */
   public TaskProbe {
     tasks = List.copyOf(tasks);
   }
 
-  /** Reads a datagram; empty if it is no question. */
+  /** Parses a datagram; empty if it is not a valid request. */
   public static Optional<TaskProbe> read(ByteBuffer datagram) {
     if (!begins(datagram, QUESTION)) {
       return Optional.empty();
@@ -86,13 +83,12 @@ public record TaskProbe(long number, List<String> tasks) {
     return datagram.remaining() >= HEAD && datagram.getInt() == MAGIC && datagram.getInt() == kind;
   }
 
-  /** Returns the datagram of the question. */
   public ByteBuffer question() {
     byte[] ids = String.join("\n", tasks).getBytes(StandardCharsets.US_ASCII);
     return head(QUESTION, ids.length).put(ids).flip();
   }
 
-  /** Returns the datagram of the answer. */
+  /** Returns the response to this probe; the function gives the state for each task ID. */
   public ByteBuffer answer(Function<String, Finding> findings) {
     ByteBuffer datagram = head(ANSWER, tasks.size());
     for (String task : tasks) {

@@ -9,20 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Sends {@link TaskProbe}s and collects their answers. No method blocks. Not thread-safe. */
+/** Asks other hosts over UDP whether their tasks still run. Never blocks; not thread-safe. */
 public interface TaskProber extends AutoCloseable {
-  /**
-   * What to ask a node.
-   *
-   * @param address its UDP port of overlay networks
-   */
+  /** The VXLAN address and port of a node, and the IDs of the tasks to ask it about. */
   record Target(InetSocketAddress address, List<String> tasks) {
-    /** Copies the list. */
     public Target {
       tasks = List.copyOf(tasks);
     }
 
-    /** Returns a target; empty without tasks, or unless the address is that of another host. */
+    /** Returns a target; empty without tasks, or for an invalid, loopback or wildcard address. */
     public static Optional<Target> of(String address, int port, List<String> tasks) {
       try {
         InetAddress host = InetAddress.ofLiteral(address);
@@ -35,26 +30,27 @@ public interface TaskProber extends AutoCloseable {
     }
   }
 
-  /** What has come from a host of late. */
+  /** How a host has recently reacted to probes. */
   enum Reply {
-    /** It has not been asked long enough ago to tell. */
+    /** The first probe is too recent to tell, or has not been sent yet. */
     AWAITED,
-    /** Nothing: it has a session, is of an earlier release, or cannot be reached. */
+    /** No response: the host is connected to a leader, runs an older release, or is unreachable. */
     NONE,
     ANSWER,
-    /** Its kernel says that the port is closed, so it carries no overlay network. */
+    /** The host's kernel reports the port as closed, so the host has no overlay network. */
     CLOSED
   }
 
   /**
-   * Asks those of these nodes whose turn it is, and forgets all others.
+   * Probes those of the given nodes that are due, and forgets all other nodes.
    *
-   * @param targets is called only for those that are asked now
-   * @return the findings that have arrived since the last call, by task
+   * @param targets maps a node to its target; called only for the nodes that are probed in this
+   *     call
+   * @return the states that have arrived since the last call, by task ID
    */
   Map<String, Finding> ask(Set<String> nodes, Function<String, Optional<Target>> targets);
 
-  /** Returns what has come from a node of the last call to {@link #ask}. */
+  /** Returns the recent reaction of a node that was passed to the last {@link #ask}. */
   Reply reply(String node);
 
   @Override

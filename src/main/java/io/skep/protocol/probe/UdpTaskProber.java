@@ -21,24 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks each node twice a second, or in turn if they are too many. It has sockets only while there
- * are nodes to ask.
+ * Probes each node over UDP about twice a second, or round robin if there are too many nodes. Keeps
+ * its sockets open only while there are nodes to probe.
  */
 public final class UdpTaskProber implements TaskProber {
   private static final Logger LOG = LoggerFactory.getLogger(UdpTaskProber.class);
 
-  /** After so many datagrams, one call turns to no further node. */
+  /** A poll starts on no further node once it has sent this many datagrams. */
   static final int MOST_SENT = 64;
 
-  /** The most datagrams that one call reads, whoever has sent them. */
   private static final int MOST_READ = 1024;
 
   private static final long INTERVAL = Duration.ofMillis(450).toNanos();
 
-  /** How long a reply counts. A kernel tells of a closed port only once a second. */
+  /** How long a reply stays valid. A kernel reports a closed port only once a second. */
   private static final long FRESH = Duration.ofSeconds(3).toNanos();
 
-  /** How long a reply may take. */
   private static final long PATIENCE = Duration.ofSeconds(1).toNanos();
 
   private static final class Host {
@@ -62,11 +60,6 @@ public final class UdpTaskProber implements TaskProber {
   private @Nullable DatagramChannel channel;
   private @Nullable ClosedPorts closedPorts;
 
-  /**
-   * Creates a prober.
-   *
-   * @param nanos a monotonic clock
-   */
   public UdpTaskProber(LongSupplier nanos) {
     this.nanos = nanos;
   }
@@ -135,7 +128,7 @@ public final class UdpTaskProber implements TaskProber {
     }
   }
 
-  /** Returns the number of datagrams. */
+  /** Sends the probes for a target, and returns the number of datagrams. */
   private int send(Host host, Target target, long now) throws IOException {
     DatagramChannel socket = open();
     host.address = target.address();

@@ -1,4 +1,4 @@
-/** Asks a host which of its tasks still run, while its node has no session with a leader. */
+/** Asks a host over UDP which of its tasks still run, while it is not connected to a leader. */
 @NullMarked
 package io.skep.protocol.probe;
 

@@ -3,9 +3,9 @@ package io.skep.protocol.secret;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.fault.SpecFaults;
 
-/** What came of a call to a secret driver. */
+/** The result of a call to a secret driver, a Docker plugin that supplies the values of secrets. */
 public sealed interface SecretAnswer {
-  /** The secret's content for one task. It must reach no log and no disk. */
+  /** The secret's value for one task. It must never be logged or written to disk. */
   record Value(String base64) implements SecretAnswer {
     /** Omits the content. */
     @Override
@@ -15,19 +15,17 @@ public sealed interface SecretAnswer {
   }
 
   /**
-   * There is no value.
+   * The driver returned no value.
    *
-   * @param words continue a sentence about the driver, as in {@code is disabled}. They are stored
-   *     in the log, so they never quote a value
+   * @param words the rest of a sentence whose subject is the driver, such as {@code is disabled};
+   *     it is stored in the event log, so it must never quote a secret
    */
   record Failure(String words) implements SecretAnswer {
-    /** There is no plugin of that name. */
     public static final Failure MISSING = new Failure("is not installed on the leader");
 
-    /** The plugin is installed, but does not run. */
     public static final Failure DISABLED = new Failure("is disabled on the leader");
 
-    /** Returns why no secret can be created with this driver, in Swarm's words if it has any. */
+    /** Returns the error for creating a secret with this driver, worded as in Docker Swarm. */
     public SpecFault refusal(String driver) {
       String quoted = "plugin " + SpecFaults.quoted(driver);
       return SpecFault.unknown(

@@ -4,9 +4,9 @@ import io.skep.protocol.secret.SecretAnswer.Failure;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The secret drivers on this manager's host. No method blocks, and each ends in a limited time. */
+/** Calls the secret driver plugins on this manager's host, asynchronously and with timeouts. */
 public interface SecretDrivers {
-  /** For a manager without an engine. */
+  /** For a manager without a Docker Engine, which has no plugins. */
   SecretDrivers NONE =
       new SecretDrivers() {
         @Override
@@ -20,9 +20,9 @@ public interface SecretDrivers {
         }
       };
 
-  /** Finds a driver without calling it; empty if it is there and enabled. */
+  /** Checks that a driver is installed and enabled, without calling it; empty if it is. */
   CompletableFuture<Optional<Failure>> lookUp(String driver);
 
-  /** Asks a driver for a value. Cancelling the answer ends the call. */
+  /** Requests a secret's value from a driver. Cancelling the future aborts the call. */
   CompletableFuture<SecretAnswer> ask(String driver, SecretRequest request);
 }

@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code /SecretProvider.GetSecret}. As in Swarm, empty fields are left out.
+ * The body of a {@code /SecretProvider.GetSecret} request to a secret driver plugin. As in Docker
+ * Swarm, empty fields are omitted.
  *
- * @param hostname as in the spec, with its templates not expanded
+ * @param hostname the hostname in the service's spec, with its templates not expanded
  */
 @JsonInclude(Include.NON_EMPTY)
 public record SecretRequest(
@@ -25,11 +26,7 @@ public record SecretRequest(
     @JsonProperty("TaskImage") @Nullable String image,
     @JsonProperty("NodeID") String nodeId,
     @JsonProperty("ServiceEndpointSpec") @Nullable Endpoint endpoint) {
-  /**
-   * The service's endpoint.
-   *
-   * @param mode 0 for a virtual IP, 1 for DNS round robin
-   */
+  /** The service's endpoint. {@code mode} is 0 for a virtual IP, 1 for DNS round robin. */
   public record Endpoint(
       @JsonProperty("Mode") @JsonInclude(Include.NON_DEFAULT) int mode,
       @JsonProperty("Ports") @JsonInclude(Include.NON_EMPTY) List<Port> ports) {}

@@ -1,4 +1,4 @@
-/** What the leader asks the drivers of secrets, and what they answer. */
+/** The leader's requests to secret drivers (Docker plugins), and their responses. */
 @NullMarked
 package io.skep.protocol.secret;
 

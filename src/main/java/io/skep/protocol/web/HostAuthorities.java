@@ -17,11 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The file in which the host keeps the certificates of the CAs that it trusts.
- *
- * @param file in PEM format
- */
+/** The host's CA bundle: a PEM file with the certificates of the CAs that the host trusts. */
 public record HostAuthorities(Path file) {
   /** Where Debian, Red Hat, SUSE and Alpine keep the file. */
   private static final List<String> USUAL =
@@ -34,7 +30,7 @@ public record HostAuthorities(Path file) {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[\\w\\s+/=]+-----END CERTIFICATE-----");
 
-  /** Returns the file that {@code SSL_CERT_FILE} names, as for OpenSSL and Go, or the usual one. */
+  /** Returns the file in {@code SSL_CERT_FILE}, as OpenSSL and Go do, or else a default file. */
   public static Optional<HostAuthorities> find(Map<String, String> environment) {
     String named = environment.getOrDefault("SSL_CERT_FILE", "");
     return (named.isBlank()
@@ -44,12 +40,7 @@ public record HostAuthorities(Path file) {
         .map(HostAuthorities::new);
   }
 
-  /**
-   * Reads the certificates. One that Java cannot read is left out, so that it does not take all
-   * others with it.
-   *
-   * @throws IOException if the file cannot be read, or has none
-   */
+  /** Reads the certificates, skipping those that Java cannot parse. Throws if there is none. */
   public List<X509Certificate> read() throws IOException {
     List<X509Certificate> all = new ArrayList<>();
     Matcher found = CERTIFICATE.matcher(TextFile.readAscii(file));

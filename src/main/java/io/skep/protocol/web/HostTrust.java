@@ -23,13 +23,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts the servers that the host's CAs or those of the Java runtime vouch for. The host's file is
- * read at the first handshake and again whenever it has changed, so {@code update-ca-certificates}
- * needs no restart. Thread-safe.
+ * A trust manager that accepts server certificates signed by the host's CAs or by those of the Java
+ * runtime. The host's CA bundle is read at the first handshake and whenever it has changed, so
+ * {@code update-ca-certificates} needs no restart. Thread-safe.
  */
 public final class HostTrust extends X509ExtendedTrustManager {
   private static final class Shared {
-    /** Whoever names a trust store for Java wants that one alone. */
+    /** If a Java trust store is configured explicitly, the host's CAs are ignored. */
     static final HostTrust TRUST =
         new HostTrust(System.getenv(), System.getProperty("javax.net.ssl.trustStore") != null);
   }
@@ -49,15 +49,14 @@ public final class HostTrust extends X509ExtendedTrustManager {
     this.runtimeAlone = runtimeAlone;
   }
 
-  /** Returns the one of this process. */
   public static HostTrust shared() {
     return Shared.TRUST;
   }
 
-  /** Returns a context for clients without a certificate of their own. */
+  /** Returns a TLS context for clients that supply no client certificate themselves. */
   public SSLContext context() {
     try {
-      // Java's own context has the client certificate of javax.net.ssl.keyStore.
+      // Only the default context presents the client certificate in javax.net.ssl.keyStore.
       if (runtimeAlone || System.getProperty("javax.net.ssl.keyStore") != null) {
         return SSLContext.getDefault();
       }
@@ -93,7 +92,7 @@ public final class HostTrust extends X509ExtendedTrustManager {
     }
   }
 
-  /** Returns a key store in memory that trusts these certificates, and has nothing else. */
+  /** Returns an in-memory trust store with exactly these certificates. */
   public static KeyStore store(List<? extends Certificate> roots)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests with a limit on time and size. The time is that of the whole exchange, whereas the
- * JDK's own timeout ends with the head of the response. All methods block, and the message of each
- * {@link IOException} is fit for users.
+ * Sends HTTP requests with a timeout and a size limit. The timeout covers the whole exchange,
+ * whereas the JDK's own ends with the response headers. All methods block, and the message of each
+ * {@link IOException} can be shown to users.
  */
 public final class WebCalls {
   private static final Duration CONNECT = Duration.ofSeconds(10);
@@ -27,10 +27,7 @@ public final class WebCalls {
 
   private WebCalls() {}
 
-  /**
-   * Returns the builder of a client that speaks HTTP/1.1, trusts the host's CAs and follows no
-   * redirects.
-   */
+  /** Returns a builder for an HTTP/1.1 client that trusts the host's CAs and ignores redirects. */
   public static HttpClient.Builder builder() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
@@ -39,9 +36,9 @@ public final class WebCalls {
   }
 
   /**
-   * Sends a request with a client of its own, and reads a response of up to 1 MiB.
+   * Sends a request with a single-use client, and reads a response of up to 1 MiB.
    *
-   * @throws InterruptedIOException if the thread is interrupted, which it remains
+   * @throws InterruptedIOException if the thread is interrupted; its interrupt flag stays set
    */
   public static HttpResponse<byte[]> once(
       HttpClient.Builder builder, HttpRequest request, Duration limit) throws IOException {
@@ -63,7 +60,6 @@ public final class WebCalls {
         client, request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST_BYTES), limit);
   }
 
-  /** Sends a request, and gives the body of the response to a handler. */
   public static <T> HttpResponse<T> send(
       HttpClient client, HttpRequest request, BodyHandler<T> body, Duration limit)
       throws IOException, InterruptedException {
