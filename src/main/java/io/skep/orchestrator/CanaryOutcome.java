@@ -13,21 +13,21 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether canaries have failed, and what they still mean to the update afterwards. */
+/** Decides whether a service's canary tasks have failed, and how promoted ones count afterwards. */
 final class CanaryOutcome {
-  /** How long a canary may take to become healthy if its service sets no deadline for updates. */
+  /** How long a canary may take to become healthy if its service sets no update deadline. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private CanaryOutcome() {}
 
-  /** Why canaries are taken back, and the event that says so. */
+  /** Why the canaries are rolled back, and the index of the event that caused it. */
   record Failure(String reason, long cause) {
     String message() {
       return UpdateStatus.CANARIES_TAKEN_BACK + reason;
     }
   }
 
-  /** Returns the failure of the canaries. If there is none, requests to plan at their deadlines. */
+  /** Returns the canaries' failure. If there is none, schedules a new plan at their deadlines. */
   static Optional<Failure> failure(ServiceContext service, CanaryProgress progress) {
     ServiceSpec spec = service.service().spec();
     Duration patience = UpdateDeadline.of(spec).orElse(PATIENCE);
@@ -66,7 +66,7 @@ final class CanaryOutcome {
             canary.entry().index()));
   }
 
-  /** A canary has to keep running. What happens to its node says nothing about its spec. */
+  /** Any exit fails a canary, but a problem of its node does not: that says nothing of its spec. */
   private static boolean hasFailed(Task task) {
     return switch (task.outcome()) {
       case COMPLETED, CRASHED, REJECTED -> true;
@@ -89,8 +89,8 @@ final class CanaryOutcome {
   }
 
   /**
-   * Returns what to add to the message of a completed rollback. Taking canaries back is soon over,
-   * so the reason has to stay.
+   * Returns the suffix that keeps a canary failure in the message of a completed rollback, because
+   * such a rollback ends too quickly for users to see the reason.
    */
   static String epilogue(@Nullable UpdateStatus rollback) {
     String message = rollback == null ? null : rollback.message();

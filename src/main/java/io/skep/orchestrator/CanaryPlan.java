@@ -23,17 +23,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans the canaries of a replicated service.
+ * Plans the canary tasks of a replicated service.
  *
- * <p>A canary shares its slot with an old task. Until the promotion, the rest of the plan sees
+ * <p>A canary shares its slot with an old task. Until the promotion, the rest of the planner sees
  * neither the canaries nor their spec, so it restarts, moves and scales the old tasks as if there
- * were no update. Afterwards, such a slot looks like one in the middle of a start-first update.
+ * were no update. Afterwards, such a slot looks like one in the middle of a start-first update. A
+ * {@code cause} is the log index of the event that led to a command.
  */
 final class CanaryPlan {
   private final ServiceContext service;
   private final SpecDrift specDrift;
 
-  /** All canaries since the stable revision, also ended and superseded ones. */
+  /** All canaries since the stable revision, including ended and superseded ones. */
   private final List<SlotTask> apart = new ArrayList<>();
 
   CanaryPlan(ServiceContext service) {
@@ -45,7 +46,7 @@ final class CanaryPlan {
     return service.service().awaitsPromotion();
   }
 
-  /** Returns the slots without their canaries, and stops those that were taken back. */
+  /** Returns the slots without their canaries, and stops canaries that were rolled back. */
   List<SlotTasks> setApart(List<SlotTasks> slots) {
     List<SlotTasks> rest = new ArrayList<>(slots.size());
     for (SlotTasks slot : slots) {
@@ -67,7 +68,8 @@ final class CanaryPlan {
   }
 
   /**
-   * Only a canary starts at once beside an earlier task. Left in the slot, it would be restarted.
+   * Whether the task is a rolled-back canary, which would be restarted if it stayed in the slot.
+   * Only a canary starts immediately beside an earlier task.
    */
   private boolean isTakenBack(SlotTask task, List<SlotTask> earlier) {
     return !holdsUpdate()
@@ -78,12 +80,7 @@ final class CanaryPlan {
         && earlier.stream().anyMatch(old -> old.isWanted() && !specDrift.isOn(old));
   }
 
-  /**
-   * Plans for the canaries that were set apart.
-   *
-   * @param kept the slots that stay, with their old tasks
-   * @param added the slots that this plan fills
-   */
+  /** Plans the extracted canaries, given the slots that stay and those that this plan fills. */
   void draft(List<SlotTasks> kept, Set<Long> added) {
     CanaryProgress progress = CanaryProgress.of(service.view(), service.id()).orElse(null);
     if (progress == null || service.service().hasPaused()) {
@@ -93,7 +90,7 @@ final class CanaryPlan {
     }
     Optional<CanaryOutcome.Failure> failure = CanaryOutcome.failure(service, progress);
     if (failure.isPresent()) {
-      // The canaries stop only afterwards, so that the next leader finds the failure too.
+      // The canaries stop only after the rollback, so that a new leader sees the failure too.
       takeBack(progress, failure.get());
     } else if (apart.stream().noneMatch(SlotTask::isWanted)
         && !kept.isEmpty()
@@ -112,7 +109,7 @@ final class CanaryPlan {
     return slot.wanted().isEmpty() || slot.wanted().stream().anyMatch(specDrift::isOn);
   }
 
-  /** Stops the canaries that cannot stay, and returns the slots of the others. */
+  /** Stops the canaries that cannot stay, and returns the slot numbers of the others. */
   private Set<Long> prune(CanaryProgress progress, List<SlotTasks> kept, Set<Long> added) {
     Set<Long> slots = new HashSet<>(added);
     kept.forEach(slot -> slots.add(slot.slot().number()));
@@ -136,7 +133,7 @@ final class CanaryPlan {
     return taken;
   }
 
-  /** Returns the event by which a canary was interrupted or has lost its node. */
+  /** Returns the index of the event by which a canary was interrupted or lost its node. */
   private Optional<Long> loss(SlotTask canary) {
     NodeId id = canary.task().nodeId();
     Node node = service.node(id);
@@ -146,7 +143,7 @@ final class CanaryPlan {
     return canary.hasEnded() ? Optional.of(canary.entry().index()) : Optional.empty();
   }
 
-  /** Creates the missing canaries, once those before them have been told to stop. */
+  /** Creates the missing canaries, unless this plan is still stopping earlier ones. */
   private void fill(CanaryProgress progress, List<SlotTasks> kept, Set<Long> taken) {
     if (apart.stream().anyMatch(service.draft()::hasTold)) {
       return;

@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Sets the status of tasks whose node cannot report it. Rejects tasks if their node no longer meets
- * the constraints or is too sick to start them, and marks tasks as orphaned if their node was
- * removed or has been down for a day.
+ * Sets the status of tasks on behalf of their node. Rejects a task if its node no longer meets the
+ * placement constraints, or has a condition (such as a full disk) that prevents the start. Marks a
+ * task as orphaned if its node was removed or has been down for a day.
  */
 public final class ConstraintEnforcer implements Planner<NodeId> {
   private static final Duration GIVE_UP = Duration.ofHours(24);
@@ -88,7 +88,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     }
   }
 
-  /** The node with the data is a constraint of a backup task that has not started yet. */
+  /** A backup task that has not started is also evicted if its data are now on another node. */
   private static boolean isEvicted(SwarmView view, NodeId id, Node node, Task task) {
     return !node.isDrained()
         && task.isRunnable()
@@ -107,7 +107,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         before.portStatus());
   }
 
-  /** The task has not ended by itself, so it counts neither as an attempt nor as a failure. */
+  /** Marks the task as interrupted, so that it counts neither as an attempt nor as a failure. */
   private static TaskStatus orphaned(Instant now, TaskStatus before) {
     return new TaskStatus(
         now,
@@ -123,7 +123,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     return switch (event.recorded().event()) {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
-      // One node more or less decides whether most share a condition.
+      // A change on one node can decide whether most nodes share a condition, which affects all.
       case NodeEvent.NodeConditionsChanged changed ->
           after.nodes().entrySet().stream()
               .filter(each -> !each.getValue().value().conditions().isEmpty())

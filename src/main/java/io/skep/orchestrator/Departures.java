@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what has become of the tasks that one service had on a drained node. */
+/**
+ * Reports what has become of each task that one service had on a drained node. Runs the service's
+ * planner as a dry run to learn why tasks are still there.
+ */
 final class Departures {
   private final SwarmView view;
   private final ServiceId id;
@@ -145,7 +148,7 @@ final class Departures {
         : new Standing(Phase.STARTING, "");
   }
 
-  /** Names the volume that a task's slot has left on the node; empty if there is none. */
+  /** Returns a message that names the volume left on the node by the task's slot, or "". */
   private String leftBehind(SlotTask task) {
     LocalData data = new LocalData(view);
     String name = task.task().serviceName();

@@ -17,19 +17,17 @@ import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import java.util.Optional;
 
-/** A command that a deployment sends, to itself or to an object of its stack. */
+/** A command that a stack deployment sends, either to itself or to an object of its stack. */
 public sealed interface DeploymentOrder {
-  /** Records its progress. */
+  /** Records the deployment's own progress. */
   record ToItself(DeploymentCommand command) implements DeploymentOrder {}
 
-  /** Changes a service. */
   record ToService(ServiceId id, String name, ServiceCommand command) implements DeploymentOrder {}
 
-  /** Changes a network. */
   record ToNetwork(StackChanges.SharedObject object, NetworkCommand command)
       implements DeploymentOrder {}
 
-  /** Creates a cluster volume. A deployment has no other command for one. */
+  /** Creates a cluster volume, which is all that a deployment does to one. */
   record ToVolume(StackChanges.NewVolume volume) implements DeploymentOrder {
     public VolumeCommand command() {
       return new VolumeCommand.CreateVolume(volume.spec());
@@ -41,8 +39,8 @@ public sealed interface DeploymentOrder {
       implements DeploymentOrder {}
 
   /**
-   * Returns what the deployment must record if this is refused; empty if it only has to plan again.
-   * A refusal fails it, unless it is rolling back or only cleaning up.
+   * Returns the command that records a rejection of this one; empty if planning again is enough. A
+   * rejection fails the deployment, unless it is rolling back or only cleaning up.
    */
   default Optional<DeploymentCommand> refused(Rejection why, boolean back) {
     if (why instanceof ObjectRejection.OutOfSequence) {

@@ -22,11 +22,11 @@ public final class DrainDataRule {
   private DrainDataRule() {}
 
   /**
-   * Returns the names of the services whose tasks would start without their local volumes. That
-   * includes stopped services, whose tasks would do so at their next start.
+   * Returns the names of the services whose tasks would start without their local volumes,
+   * including stopped services, whose tasks would do so at their next start.
    *
-   * @param fromDeployments the services that a deployment under way, or its rollback, would start
-   *     without their data. They count too, because the forecast knows only the tasks that exist.
+   * @param fromDeployments the services that a deployment in progress, or its rollback, would start
+   *     without their data; needed because the forecast knows only existing tasks
    */
   public static List<String> servicesLeavingData(
       SwarmView view, NodeId node, DrainForecast forecast, List<String> fromDeployments) {
@@ -48,7 +48,7 @@ public final class DrainDataRule {
         .toList();
   }
 
-  /** Whether a task with this spec would start elsewhere, without the data that the node has. */
+  /** Whether a task with this spec would start on another node, without its data on this one. */
   public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
     DataPolicy policy = view.dataPolicy(spec, node);
     List<String> volumes =
@@ -60,7 +60,7 @@ public final class DrainDataRule {
         && fitsElsewhere(view, spec, node);
   }
 
-  /** Whether any other node meets the constraints of a spec. */
+  /** Whether any other node meets the spec's placement constraints. */
   static boolean fitsElsewhere(SwarmView view, ServiceSpec spec, NodeId node) {
     Placement placement =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);

@@ -32,16 +32,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The predicted effect of a drain on each service that has a task on the node.
+ * The predicted effect of draining a node on each service that has a task there.
  *
- * @param services in the order of their names, the global ones last. Each finds the nodes as those
- *     before it have left them.
+ * @param services sorted by name, global services last. Each service is simulated on the state that
+ *     the services before it have left.
  */
 public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
   /**
-   * Predicts a drain, or the rest of one.
+   * Predicts a drain, or the rest of one in progress.
    *
-   * @param deadline a valid value of {@link DrainDeadline#ONCE}; null for the node's own
+   * @param deadline a valid value of the label {@link DrainDeadline#ONCE}; null for the node's own
    */
   public static DrainForecast of(
       SwarmView view,
@@ -54,7 +54,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
     drained.append(
         EntityKind.NODE.persistenceId(node.value()), new NodeEvent.NodeUpdated(spec), meta);
-    // Like jobs, the commands of skep run are taken to end at once.
+    // Assumes that the one-off tasks of "skep run" end immediately, as it does for jobs.
     view.tasksOn(node).stream()
         .filter(task -> OneOff.is(view.task(task).orElseThrow().value().serviceId()))
         .forEach(
@@ -70,8 +70,8 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       boolean global = GlobalDrain.isGlobal(view, service);
       Duration wait = global ? emptied : Duration.ZERO;
       Outcome outcome = Forecast.ofDrain(next, service, meta.time().plus(wait), ids, effort);
-      // When a global task leaves another draining node depends on services that are not planned
-      // here.
+      // Ignores global tasks on other draining nodes, whose timing depends on services that are not
+      // simulated here.
       outcome = delayed(outcome, move -> !global || node.equals(move.node()), wait);
       outcomes.put(service, outcome);
       next = outcome.end();
@@ -94,7 +94,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
             .toList();
   }
 
-  /** Keeps some moves, and counts their times from the start of the drain. */
+  /** Keeps the matching actions, and makes their times relative to the start of the drain. */
   private static Outcome delayed(Outcome outcome, Predicate<Move> kept, Duration wait) {
     List<Move> moves =
         outcome.moves().stream()
@@ -117,7 +117,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
         outcome.whole());
   }
 
-  /** Whether a service loses its last task before the deadline, and no node takes a new one. */
+  /** Whether a service loses its last task before the deadline, with no node for a replacement. */
   public boolean takesDown(ServiceId id, Instant now) {
     Forecast.Outcome outcome = Objects.requireNonNull(services.get(id));
     List<Task> wanted =
@@ -132,7 +132,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
                 move -> move.after().isPositive() && drain.isOverdue(now.plus(move.after())));
   }
 
-  /** Whether a service has asked to wait for the node that has its data. */
+  /** Whether the service's data policy makes it wait for the node that has its local volumes. */
   public boolean staysWithData(ServiceId id) {
     return Objects.requireNonNull(services.get(id))
         .end()

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What the tasks of a service tell about how fast more of them may leave a draining node. */
+/** Decides how fast a service's tasks may leave a draining node, by update settings and health. */
 final class DrainPace {
   /**
-   * How long a task must have run before a drain relies on it, unless updates monitor for less.
-   * Without a health check, a task that is about to crash looks healthy at first.
+   * How long a task must have run before a drain relies on it, unless the update monitor period is
+   * shorter. Without a health check, a task that is about to crash looks healthy at first.
    */
   private static final Duration PROOF = Duration.ofSeconds(5);
 
@@ -43,12 +43,12 @@ final class DrainPace {
     return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
   }
 
-  /** A slot with data never runs twice, as clients would write to two copies of them. */
+  /** Whether the replacement starts first. Never with data: clients would write to two copies. */
   boolean startsFirst(SlotTask task) {
     return UpdateOrder.START_FIRST.is(config.order()) && !hasData(task) && !holdsAlone(task.task());
   }
 
-  /** Whether it has a cluster volume that a task on another node could not use beside it. */
+  /** Whether the task has a cluster volume that a task on another node could not use as well. */
   private boolean holdsAlone(Task task) {
     return task.volumes().stream()
         .anyMatch(
@@ -75,9 +75,7 @@ final class DrainPace {
             .isEmpty();
   }
 
-  /**
-   * Whether the task cannot leave a node that is under maintenance, and so runs to the deadline.
-   */
+  /** Whether the task cannot leave a node under maintenance, and so runs until the deadline. */
   boolean staysForMaintenance(SlotTask task) {
     NodeId node = task.task().nodeId();
     return node != null
@@ -87,14 +85,14 @@ final class DrainPace {
             || !DrainDataRule.fitsElsewhere(service.view(), service.service().spec(), node));
   }
 
-  /** Whether the task runs, and will still do so after this plan. */
+  /** Whether the task is running, and will still be after this plan. */
   boolean runs(SlotTask task) {
     return task.task().isRunning()
         && !service.draft().hasTold(task)
         && !service.isInvalid(task.task().nodeId());
   }
 
-  /** Whether the task can take the requests of another, which leaves. */
+  /** Whether the task can serve the requests of the leaving task. */
   boolean standsIn(SlotTask task, SlotTask leaving) {
     return !task.id().equals(leaving.id())
         && runs(task)
@@ -112,7 +110,7 @@ final class DrainPace {
     return node != null && node.isSilent();
   }
 
-  /** Whether a replacement runs in the slot, for less than the delay so far. */
+  /** Whether a replacement in the slot has not yet run for the update delay. */
   boolean rests(SlotTasks slot) {
     Duration rest = Collections.max(List.of(proof, Duration.ofNanos(config.delay())));
     return slot.tasks().stream()
@@ -121,9 +119,9 @@ final class DrainPace {
   }
 
   /**
-   * Whether the slot is without a running task for now. One that has given up, that found no node
-   * even before the drain, that stays with its data on a drained node, or whose failure has paused
-   * an update, is not waited for.
+   * Whether the slot temporarily has no running task. False for slots that the drain does not wait
+   * for: those that have stopped restarting, found no node even before the drain, stay with their
+   * data on a drained node, or have paused an update by failing.
    */
   boolean isDown(SlotTasks slot, Instant drainedAt) {
     return slot.tasks().stream().noneMatch(this::runs)
@@ -139,7 +137,7 @@ final class DrainPace {
                             || awaitedDrainedNode(task).isPresent()));
   }
 
-  /** Returns the drained node with its data for which a task waits without a time limit. */
+  /** Returns the drained node for which a task waits indefinitely, because its data are there. */
   Optional<NodeId> awaitedDrainedNode(SlotTask task) {
     SwarmView view = service.view();
     LocalData data = new LocalData(view);

@@ -12,33 +12,33 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the drain of a node is. It is read from the view, and the reasons are the planner's own.
+ * The progress of a node's drain, computed from the swarm's state.
  *
- * @param tasks those that were on the node when the drain began, as far as the view still has them
+ * @param tasks the tasks that were on the node when the drain began, unless already reaped
  */
 public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
   /** Where a task is on its way off the node. */
   public enum Phase {
-    /** It is not told to stop yet. */
+    /** The task has not been told to stop yet. */
     WAITING,
     STOPPING,
-    /** It has stopped, and its replacement is on its way. */
+    /** The task has stopped, and its replacement is starting. */
     STARTING,
-    /** Its replacement runs, or has completed. */
+    /** The replacement is running, or has completed. */
     MOVED,
-    /** It has ended, and is not meant to run elsewhere. */
+    /** The task has ended, and is not meant to run elsewhere. */
     STOPPED,
-    /** It has stopped, and its replacement fails or finds no node. */
+    /** The task has stopped, and its replacement fails or finds no node. */
     UNREPLACED
   }
 
   /**
-   * One task of the node.
+   * The progress of one task.
    *
-   * @param reason empty if the phase says all
-   * @param to the node of its replacement, if there is one
-   * @param overdue whether it was still there at the deadline
-   * @param stays whether it runs, and cannot be replaced on another node before the deadline
+   * @param reason an explanation of the phase; may be empty
+   * @param to the node of the replacement, if any
+   * @param overdue whether the task was still on the node at the deadline
+   * @param stays whether the task is running, and cannot be replaced before the deadline
    */
   public record Departure(
       TaskId id,
@@ -66,12 +66,12 @@ public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
                         .toList()));
   }
 
-  /** Whether the node is empty, and no replacement is on its way. */
+  /** Whether the node is empty, and no replacement is still starting. */
   public boolean isDone() {
     return tasks.stream().allMatch(each -> each.phase().compareTo(Phase.STARTING) > 0);
   }
 
-  /** Whether no task has been cut off by the deadline, or is without a replacement. */
+  /** Whether no task was cut off by the deadline or is left without a replacement. */
   public boolean isClean() {
     return tasks.stream().noneMatch(each -> each.overdue() || each.phase() == Phase.UNREPLACED);
   }

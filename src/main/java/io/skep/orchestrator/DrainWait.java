@@ -1,6 +1,6 @@
 package io.skep.orchestrator;
 
-/** Why a task is still on a draining node. */
+/** Why a task is still on a draining node, with the message that users see. */
 enum DrainWait {
   TURN("it waits for its turn, by the service's update parallelism and delay"),
   REPLACEMENT("it waits for its replacement"),
@@ -20,7 +20,7 @@ enum DrainWait {
     this.words = words;
   }
 
-  /** Whether the task stays until the deadline, or until those that do have stopped. */
+  /** Whether the task stays until the drain deadline, or waits for tasks that may. */
   boolean lastsToDeadline() {
     return this == MAINTENANCE || this == GLOBAL || this == NO_RESTART;
   }

@@ -4,12 +4,12 @@ import io.skep.model.limit.Limits;
 import java.util.function.BooleanSupplier;
 
 /**
- * How far a {@link Forecast} may go.
+ * Bounds the work of a {@link Forecast}, which simulates the effect of a change.
  *
- * @param limits those of the managers, whose decisions it predicts
- * @param goesOn is asked before each round; if false, the forecast ends as incomplete
+ * @param limits the size limits of the managers whose decisions are simulated
+ * @param goesOn checked before each round; if false, the forecast ends as incomplete
  */
 public record Effort(Limits limits, BooleanSupplier goesOn) {
-  /** The default limits, and as much time as it takes. */
+  /** The default limits, without a time limit. */
   public static final Effort FULL = new Effort(Limits.DEFAULT, () -> true);
 }

@@ -13,11 +13,10 @@ import io.skep.state.Versioned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a node meets the placement constraints of a spec. */
+/** Checks whether a node meets the placement constraints of a spec. */
 public final class Eligibility {
   private Eligibility() {}
 
-  /** Whether the node meets all constraints of the placement. */
   public static boolean meets(NodeId id, Node node, @Nullable Placement placement) {
     List<String> constraints = placement == null ? null : placement.constraints();
     if (constraints == null || constraints.isEmpty()) {

@@ -21,20 +21,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tells one client of Compose when the containers of a stack start, and when they are over. Compose
- * stops following when all are over, so a container counts as over only after its successor has
- * started, or if none is to come. Not thread-safe.
+ * Derives container start and exit events of a stack for one Docker Compose client. Compose stops
+ * following once all containers have exited, so an exit is reported only after the successor has
+ * started, or if there will be none. Not thread-safe.
  */
 public final class FollowedSlots {
-  /**
-   * The start or the end of a container.
-   *
-   * @param attributes as in the engine's events: labels, {@code name}, and {@code exitCode} at the
-   *     end
-   */
+  /** A container's start or exit, with Docker's event attributes: labels, name and exit code. */
   public record Change(String container, boolean isStart, Map<String, String> attributes) {}
 
-  /** The task that has started last in a slot, and whether the slot is over. */
+  /** The task that started last in a slot, and whether the slot has ended for good. */
   private record Run(Entry entry, Map<String, String> attributes, boolean isOver) {
     TaskStatus status() {
       return entry.task().status();
@@ -51,7 +46,7 @@ public final class FollowedSlots {
       return new Change(status().containerId(), false, ended);
     }
 
-    /** {@code docker restart} keeps the task, and changes only the process ID. */
+    /** Also compares process IDs, because {@code docker restart} keeps the same task. */
     boolean isAfter(Run other) {
       return entry.id().equals(other.entry.id())
           ? status().pid() != 0 && status().pid() != other.status().pid()
@@ -63,13 +58,12 @@ public final class FollowedSlots {
   private final Predicate<Service> mayRead;
   private Map<Slot, Run> runs = Map.of();
 
-  /** Creates it for a client that may see only some of the services. */
   public FollowedSlots(String stack, Predicate<Service> mayRead) {
     this.stack = stack;
     this.mayRead = mayRead;
   }
 
-  /** Returns what has happened since the last call: first the starts, and then the ends. */
+  /** Returns the changes since the last call: first the starts, then the exits. */
   public List<Change> changes(SwarmView view, Instant now) {
     Map<Slot, Run> before = runs;
     runs = lastRuns(view, now);
@@ -111,7 +105,7 @@ public final class FollowedSlots {
             slot.tasks().stream().allMatch(it -> it.task().state().isTerminal())
                 && (service.isStopped()
                     || !Restarts.follow(view, slot.slot(), slot.current().id(), now));
-        // The view may forget a task before its successor starts.
+        // Includes the last known run, because a task may be reaped before its successor starts.
         Stream.concat(
                 slot.tasks().reversed().stream()
                     .filter(it -> it.task().hasStarted() && it.task().status().namesContainer()),

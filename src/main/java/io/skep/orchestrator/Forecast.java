@@ -38,15 +38,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts the effect of a change to a service. It runs the managers' own planner, scheduler and
- * deciders on a copy of the view, with simulated agents that react at once and tasks that never
- * fail. Canaries are promoted and never taken back. Nothing is written to the journal.
+ * Predicts the effect of a change to a service. Runs the real planner, scheduler and state machines
+ * on a copy of the swarm's state, with simulated agents that react immediately and tasks that never
+ * fail. Canaries are promoted and never rolled back. Nothing is persisted.
  */
 public final class Forecast {
-  /**
-   * After so many rounds, and some more for each task, or after this much simulated time, the
-   * forecast stops and is marked as incomplete.
-   */
+  /** The forecast ends as incomplete after this many rounds, plus some for each task. */
   private static final int MOST_ROUNDS = 20_000;
 
   private static final int ROUNDS_PER_TASK = 10;
@@ -61,13 +58,13 @@ public final class Forecast {
   private final Effort effort;
   private final Scheduler scheduler;
 
-  /** The tasks that have changed since their agents last looked at them. */
+  /** The tasks that have changed since the simulated agents last handled them. */
   private final Set<TaskId> touched;
 
-  /** Whether a task's start counts when it runs, and not when it gets its node. */
+  /** Whether a task's start is recorded when it runs, rather than when it is assigned a node. */
   private boolean startsWhenRunning;
 
-  /** The data that the tasks which are assigned, and do not run yet, leave behind. */
+  /** The local volumes left behind by tasks that are assigned but not yet running. */
   private final Map<TaskId, List<LeftData>> leaving = new HashMap<>();
 
   private Instant now;
@@ -88,7 +85,7 @@ public final class Forecast {
    * An action on a task.
    *
    * @param after the time since the change
-   * @param leftBehind the volumes that a new task starts without
+   * @param leftBehind the local volumes that a new task starts without
    * @param canary whether the task is a canary at that time
    */
   public record Move(
@@ -108,7 +105,6 @@ public final class Forecast {
           .toList();
     }
 
-    /** The kind of action. */
     public enum Kind {
       /** A task is created and assigned. */
       START,
@@ -120,23 +116,18 @@ public final class Forecast {
   /**
    * The result of a forecast.
    *
-   * @param end the view after all actions
+   * @param end the swarm's state after all actions
    * @param moves the actions, in order of time
    * @param length the time from the change to the end
    * @param whole whether the service converged within the limits of a forecast
    */
   public record Outcome(SwarmView end, List<Move> moves, Duration length, boolean whole) {
-    /** Copies the list. */
     public Outcome {
       moves = List.copyOf(moves);
     }
   }
 
-  /**
-   * Predicts the effect of these events of a service.
-   *
-   * @param ids generates the ids of new tasks
-   */
+  /** Predicts the effect of these service events. {@code ids} generates the IDs of new tasks. */
   public static Outcome of(
       SwarmView view,
       ServiceId id,
@@ -160,7 +151,7 @@ public final class Forecast {
     return forecast.outcome(!change.isEmpty());
   }
 
-  /** Predicts the rest of a change that the view has already. */
+  /** Predicts the rest of a change that is already in the view. */
   public static Outcome ofRollout(
       SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
     return new Forecast(view, id, new StepPlanner(id, ids, effort.limits()), now, effort)
@@ -168,8 +159,8 @@ public final class Forecast {
   }
 
   /**
-   * Predicts what a drain that the view has already does to a service. A replacement is placed
-   * ahead of its turn, so its start is listed when it runs.
+   * Predicts the effect on a service of a drain that is already in the view. A replacement is
+   * assigned ahead of its turn, so its start is listed when it runs.
    */
   static Outcome ofDrain(
       SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
@@ -184,11 +175,7 @@ public final class Forecast {
     return new Outcome(swarm.view(), moves, Duration.between(start, now), whole);
   }
 
-  /**
-   * Runs until there is nothing left to do; returns false if that takes too long.
-   *
-   * @param promotes false if the question is not about a change of the service, as for a drain
-   */
+  /** Runs until nothing is left to do; returns false if that takes too long. */
   private boolean run(boolean promotes) {
     long asked = ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
     long tasks = Math.min(asked, effort.limits().most(Limit.TASKS)) + touched.size();
@@ -205,6 +192,7 @@ public final class Forecast {
       swarm.carryOut(scheduler.place(now), now);
       runTasks();
       if (promotes && swarm.view().index() == before) {
+        // Acts as the user who promotes the canaries. A drain forecast does not.
         promoteByHand();
       }
       if (swarm.view().index() == before) {
@@ -235,7 +223,8 @@ public final class Forecast {
   private void carryOut(PlannedCommand plannedCommand) {
     if (plannedCommand instanceof PlannedCommand.ToService(_, ServiceCommand.FallBackService _, _)
         && swarm.view().service(id).orElseThrow().value().awaitsPromotion()) {
-      return; // The outcome shows the canary that finds no node, and why.
+      // Skips the rollback, so that the outcome shows the canary that finds no node, and why.
+      return;
     }
     swarm.carryOut(plannedCommand, ServicePlanner.NAME, now);
   }
@@ -249,7 +238,7 @@ public final class Forecast {
     note(before, logged);
   }
 
-  /** Records an action. A task that is told to stop again was recorded before. */
+  /** Records the action, if any, that an event stands for. A repeated stop is not recorded. */
   private void note(SwarmView before, LoggedEvent logged) {
     if (logged.kind() != EntityKind.TASK) {
       return;
@@ -288,7 +277,7 @@ public final class Forecast {
     moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now), left, canary));
   }
 
-  /** Moves each task to its next state. Tasks on nodes that are not ready stay as they are. */
+  /** Advances each changed task to its next state, except on nodes that are not ready. */
   private void runTasks() {
     Map<TaskId, Versioned<Task>> tasks = new TreeMap<>();
     touched.forEach(

@@ -15,22 +15,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stops the tasks of a global service on draining nodes, after all other tasks there: those may
- * need the node's proxy or log shipper to their end.
+ * Stops a global service's task on a draining node only after all non-global tasks there have
+ * stopped, because they may need the node's proxy or log shipper until the end.
  */
 final class GlobalDrain {
   private final ServiceContext service;
   private final DrainPace pace;
   private final List<SlotTasks> slots;
 
-  /** Takes all slots of the service. */
   GlobalDrain(ServiceContext service, List<SlotTasks> slots) {
     this.service = service;
     this.pace = new DrainPace(service);
     this.slots = slots;
   }
 
-  /** Returns the services whose turn may have come, now that this task has ended. */
+  /** Returns the global services that may leave a draining node now that this task has ended. */
   static Set<ServiceId> after(SwarmView view, Task ended) {
     NodeId node = ended.nodeId();
     return node == null || NodeDrain.of(view, node).isEmpty() || hasOthers(view, node)
@@ -70,7 +69,7 @@ final class GlobalDrain {
     }
   }
 
-  /** Whether no other task serves yet, though an active node should have one. */
+  /** Whether no other task of the service is serving yet, though an active node should have one. */
   private boolean isLast(SlotTask task) {
     return slots.stream()
             .flatMap(slot -> slot.tasks().stream())

@@ -27,9 +27,9 @@ final class GlobalPlan {
   }
 
   /**
-   * Plans, and returns the slots that an update may change; none while a task on a paused node
-   * waits to start or one on a draining node to stop, so that the next plan cannot do without that
-   * slot.
+   * Plans the service, and returns the slots for which later plans may be incremental. Returns none
+   * while a task waits to start on a paused node or to stop on a draining one, so that the next
+   * plan considers all slots again.
    */
   List<SlotTasks> draft() {
     Set<NodeId> filled = new HashSet<>();
@@ -72,15 +72,15 @@ final class GlobalPlan {
     return starts || leaves ? List.of() : kept;
   }
 
-  /** A sick node counts as paused: an update would stop its task, and could not start another. */
+  /**
+   * Whether the node accepts new tasks. One with a blocking condition, such as a full disk, counts
+   * as paused, because an update would stop its task and could not start another.
+   */
   private boolean takesTasks(Node node) {
     return node.isActive() && sickNodes.blocking(node, service.service().spec()).isEmpty();
   }
 
-  /**
-   * Whether the tasks on the node may stay. That includes paused and draining nodes, which keep
-   * their tasks but get no new ones.
-   */
+  /** Whether existing tasks may stay on the node, as they may on paused and draining nodes. */
   private boolean mayStay(NodeId id, Node node) {
     return !service.isInvalid(id) && Eligibility.meets(id, node, service.template().placement());
   }

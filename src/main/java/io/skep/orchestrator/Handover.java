@@ -14,12 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A task that may still run, and the replacement that a drain has created for it. Until the old
- * task is told to stop, the replacement is the drain's alone: restarts and updates do not see it,
- * so its failures use up no attempts and pause no update.
+ * A task that may still be running, and the replacement that a node drain has created for it. Until
+ * the old task is told to stop, the replacement is hidden from the restart and update logic, so its
+ * failures use up no restart attempts and pause no update.
  */
 record Handover(SlotTask old, SlotTask replacement) {
-  /** Returns those of a slot. */
   static List<Handover> in(ServiceContext service, SlotTasks slot) {
     List<Handover> all = new ArrayList<>();
     List<SlotTask> wanted = slot.tasks().size() < 2 ? List.of() : slot.wanted();
@@ -32,7 +31,6 @@ record Handover(SlotTask old, SlotTask replacement) {
     return all;
   }
 
-  /** Returns the slot as restarts and updates see it. */
   static SlotTasks hidden(ServiceContext service, SlotTasks slot) {
     List<SlotTask> hidden = in(service, slot).stream().map(Handover::replacement).toList();
     return hidden.isEmpty()
@@ -42,8 +40,8 @@ record Handover(SlotTask old, SlotTask replacement) {
   }
 
   /**
-   * Creates the replacement of a task. A drain rolls nothing out: an outdated task keeps its spec,
-   * as the present one may be why an update is paused.
+   * Creates the replacement of a task. An outdated task is replaced with its own spec, because a
+   * drain must not roll out the current one, which may be why an update is paused.
    */
   static void begin(ServiceContext service, SlotTask old, Instant notBefore, long cause) {
     Task task = old.task();

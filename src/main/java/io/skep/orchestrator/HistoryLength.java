@@ -14,13 +14,13 @@ import io.skep.state.Versioned;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how many tasks each slot of a service keeps. */
+/** Decides how many tasks, including ended ones, each slot of a service keeps as its history. */
 final class HistoryLength {
   private static final long USUAL = 5;
 
   private HistoryLength() {}
 
-  /** Returns what the swarm or the restart policy asks for, as far as the limits allow it. */
+  /** Returns the length that the swarm or the restart policy requires, capped by the limits. */
   static long of(Limits limits, SwarmView view, Service service) {
     return allowed(limits, view, service, asked(view.cluster(), service));
   }
@@ -33,7 +33,7 @@ final class HistoryLength {
   private static long allowed(Limits limits, SwarmView view, Service service, long wanted) {
     long length = wanted;
     if (length > USUAL) {
-      // Each task may be of another revision, and then holds a spec of its own.
+      // Caps by memory, because each task may have a different revision and so its own spec.
       long specs = limits.most(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
       length = Math.min(length, Math.max(USUAL, specs));
     }
@@ -58,7 +58,7 @@ final class HistoryLength {
     if (policy.attemptLimit() > 0) {
       return unlimitedIfNegative(policy.attemptLimit() + 1);
     }
-    // Only its last ended task tells a periodic service from a crash loop.
+    // Keeps one ended task, which alone distinguishes a periodic service from a crash loop.
     boolean isPeriodic = policy.isPeriodic() && !service.spec().runsToCompletion();
     return Math.max(asked(cluster), isPeriodic ? 2 : 0);
   }

@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An update or rollback that waits for its image, which is pinned by its ID. No registry has such
- * an image, and perhaps no node, so no task is replaced until the update's status says that the
- * nodes have it. Canaries need no such wait, as they start beside the old tasks.
+ * An update or rollback that waits for a pinned image: one that is named by its ID and sent from
+ * node to node, because no registry has it. No task is replaced until the update's status says that
+ * the nodes have the image. Canaries need not wait, because they start beside the old tasks.
  */
 public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateStatus status) {
-  /** Returns that of a service; empty unless an update waits. */
+  /** Returns the service's wait; empty unless an update is waiting for its image. */
   public static Optional<ImageWait> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     UpdateStatus status = service == null ? null : service.updateStatus();
@@ -33,7 +33,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
         : awaited(view, id, service).map(image -> new ImageWait(view, id, image, status));
   }
 
-  /** Returns the image without which no task may be replaced, also before the update has begun. */
+  /** Returns the image needed before any task is replaced, even if the update has not begun. */
   static Optional<PinnedImage> awaited(SwarmView view, ServiceId id, Service service) {
     UpdateStatus status = service.updateStatus();
     boolean isFree =
@@ -51,7 +51,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
         .filter(Task::isRunnable);
   }
 
-  /** Returns the nodes on which the new tasks are expected. This may take a while. */
+  /** Simulates the update to predict the nodes of the new tasks. May take a while. */
   public List<NodeId> nodes(Instant now, Effort effort) {
     long[] count = {0};
     return Forecast.Move.startsOn(
@@ -60,7 +60,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
             .moves());
   }
 
-  /** Returns what lets the update go on. */
+  /** Returns the command that lets the update continue. */
   public PlannedCommand.ToService over() {
     return new PlannedCommand.ToService(
         id,
@@ -68,7 +68,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
         entry().index());
   }
 
-  /** Returns what pauses the update or rolls it back, as the image cannot be delivered. */
+  /** Returns the command that pauses or rolls back the update if the image cannot be delivered. */
   public PlannedCommand.ToService failed(String reason, Instant now, Limits limits) {
     ServiceContext service =
         new ServiceContext(

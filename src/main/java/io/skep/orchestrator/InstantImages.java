@@ -7,7 +7,7 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Set;
 
-/** Stands in for the sending of images in predictions: each arrives at once. */
+/** A planner for simulations that treats every image sent between nodes as arriving instantly. */
 public record InstantImages() implements Planner<ServiceId> {
   @Override
   public String name() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * tasks of older ones. If a task has failed and may not restart, its slot stays empty.
  *
  * <p>The older iterations of a scheduled job are its earlier runs. Their tasks are only stopped and
- * left to the reaper, and a new run waits for them.
+ * left to the {@link TaskReaper}, and a new run waits for them to stop.
  */
 final class JobPlan {
   private final ServiceContext service;
@@ -34,13 +34,13 @@ final class JobPlan {
     this.waits = service.service().rests();
   }
 
-  /** Plans; returns whether this iteration may begin. */
+  /** Plans a replicated job; returns whether this iteration may begin. */
   boolean draft(ReplicatedJob job) {
     draft(job, SlotTasks.byNumber(service.view(), service.id()), 0);
     return !waits;
   }
 
-  /** Plans without the first slots, which are done. */
+  /** Plans for the given slots, which exclude the first {@code done} completed ones. */
   void draft(ReplicatedJob job, List<SlotTasks> slots, long done) {
     long concurrent = orOne(job.maxConcurrent());
     long total = job.totalCompletions() == null ? concurrent : job.totalCompletions();
@@ -102,10 +102,7 @@ final class JobPlan {
         });
   }
 
-  /**
-   * Whether a task in this slot has ended by itself, or may still do so. Tasks that were told to
-   * stop do not count.
-   */
+  /** Whether a task in the slot has run to its own end or still may; stopped tasks do not count. */
   private static boolean isFilled(SlotTasks slot) {
     return slot.tasks().stream()
         .anyMatch(task -> task.isWanted() || task.task().outcome().countsAsRun());
@@ -119,9 +116,7 @@ final class JobPlan {
     return slot.tasks().stream().anyMatch(task -> task.isWanted() && !task.hasEnded());
   }
 
-  /**
-   * Whether the last task of the slot is about to be replaced, so that the slot counts as running.
-   */
+  /** Whether the slot's last task is about to be replaced, so that the slot counts as running. */
   private boolean willRunAgain(SlotTasks slot) {
     SlotTask newest = slot.newest();
     return newest.isWanted()
@@ -129,7 +124,7 @@ final class JobPlan {
         && restartSupervisor.mayRestart(slot, newest);
   }
 
-  /** Returns the slots with only the tasks of this iteration; retires the others. */
+  /** Returns the slots with only this iteration's tasks, and stops or removes the other tasks. */
   private List<SlotTasks> ofThisIteration(List<SlotTasks> slots) {
     List<SlotTasks> present = new ArrayList<>();
     long iteration = service.service().revision();

@@ -10,11 +10,11 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 
-/** The runs of a job. Each revision is one. */
+/** Queries on the runs of a job. Each revision of a job's service is one run. */
 public final class JobRuns {
   private JobRuns() {}
 
-  /** Whether a task of the job waits, runs or stops, or the orchestrator is about to create one. */
+  /** Whether a task of the job is pending, running or stopping, or is about to be created. */
   public static boolean isUnderWay(SwarmView view, ServiceId id, Instant now, Limits limits) {
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
@@ -34,8 +34,9 @@ public final class JobRuns {
   }
 
   /**
-   * Whether the task is of a kept run that a user has since replaced with another. A client that
-   * waits for its run must not see these, but must see its own after the schedule has gone on.
+   * Whether the task belongs to an earlier run that a user's run has since superseded. A client
+   * that waits for its run must not see such tasks, but must still see its own after the schedule
+   * has started later runs.
    */
   public static boolean isSuperseded(Service service, Task task) {
     Automatic last = service.automation().automatic();

@@ -12,14 +12,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The window of a replicated job: it leaves out the first slots, as far as they are done. */
+/** Plans a replicated job incrementally, by skipping the leading slots that have completed. */
 final class JobWindow implements Window {
   private final ReplicatedJob job;
   private final long iteration;
   private final NavigableMap<Long, Set<TaskId>> open = new TreeMap<>();
   private long done;
 
-  /** Creates the window after a plan that has retired the tasks of other iterations. */
+  /** Must be created after a full plan has stopped the tasks of other iterations. */
   JobWindow(ServiceContext service, ReplicatedJob job) {
     this.job = job;
     this.iteration = service.service().revision();

@@ -22,17 +22,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The image that a rolling update or rollback is about to need.
+ * The image that a rolling update or rollback is about to need, so that nodes can pre-pull it.
  *
- * @param nodes those on which a task with another image waits for its turn, the lowest slot first
+ * @param nodes the nodes of the tasks that have yet to get the image, lowest slot first
  */
 public record NextImage(String image, List<NodeId> nodes) {
-  /** Copies the list. */
   public NextImage {
     nodes = List.copyOf(nodes);
   }
 
-  /** Returns that of a service; empty unless an update or rollback is under way. */
+  /** Returns the service's next image; empty unless an update or rollback is in progress. */
   public static Optional<NextImage> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     TaskSpec template = service == null ? null : service.spec().taskTemplate();
@@ -68,7 +67,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     return Optional.of(new NextImage(image, nodes));
   }
 
-  /** Pulling a tag would replace the image that a node has under it. */
+  /** A tag is pre-pulled only under ALWAYS, as pulling it would replace the node's own image. */
   private static boolean isPulledAhead(TaskSpec template, String image) {
     return switch (PullPolicy.of(template).orElse(PullPolicy.ALWAYS)) {
       case ALWAYS -> true;

@@ -25,17 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
   /**
-   * The longest wait for {@code wakeAt} without planning again. Timers do not follow the wall
-   * clock, so this is how late a change of the clock is noticed.
+   * The longest wait for {@code wakeAt} before planning again. Timers do not follow the wall clock,
+   * so this bounds how late a change of the clock is noticed.
    */
   public static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
-  /** Copies the list. */
   public Plan {
     orders = List.copyOf(orders);
   }
 
-  /** Collects the commands of a plan. Not thread-safe. */
+  /** Collects a plan. A {@code cause} is the index of the triggering event. Not thread-safe. */
   static final class Draft {
     private final List<PlannedCommand> orders = new ArrayList<>();
     private final Set<TaskId> told = new HashSet<>();
@@ -43,18 +42,16 @@ public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
     private final Map<TaskId, DrainWait> waits = new HashMap<>();
     private @Nullable Instant wakeAt;
 
-    /** Creates a task. */
     void create(TaskId id, TaskCreated task, long cause) {
       orders.add(new PlannedCommand.ToTask(id, new CreateTask(task), cause));
       filled.add(task.slot());
     }
 
-    /** Whether this plan already creates a task in the slot with this number. */
     boolean fills(long slot) {
       return filled.contains(slot);
     }
 
-    /** Notes why a task stays on a draining node. */
+    /** Records why a task stays on a draining node. */
     void waits(TaskId task, DrainWait why) {
       waits.put(task, why);
     }
@@ -63,7 +60,7 @@ public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
       return Optional.ofNullable(waits.get(task));
     }
 
-    /** Sets the desired state of the task, unless it is in that state or a later one already. */
+    /** Sets the task's desired state, unless it already has that or a later one. */
     void desire(SlotTask task, TaskState desired, long cause) {
       if (desired.isAfter(task.task().desired()) && told.add(task.id())) {
         orders.add(new PlannedCommand.ToTask(task.id(), new DesireTaskState(desired), cause));
@@ -84,7 +81,7 @@ public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
       return told.contains(task.id());
     }
 
-    /** Requests to plan again at this time. */
+    /** Requests a new plan at this time, unless one is due earlier. */
     void wakeAt(Instant time) {
       if (wakeAt == null || time.isBefore(wakeAt)) {
         wakeAt = time;

@@ -11,25 +11,24 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 
-/** A command of a plan, with the event that caused it. */
+/** A command that a planner wants sent, with the event that caused it. */
 public sealed interface PlannedCommand {
   /** Returns the index of the event that caused the command. */
   long cause();
 
-  /** Returns the cause to record with its events. */
+  /** Returns the cause to store with the resulting events. */
   default Cause recordedCause() {
     return Cause.event(cause());
   }
 
   /**
-   * Whether the command creates an object. Such commands are sent first: if the leader fails in
-   * between, there are too many tasks rather than too few.
+   * Whether the command creates an object. Such commands are sent first, so that a leader failure
+   * in between leaves too many tasks rather than too few.
    */
   default boolean creates() {
     return false;
   }
 
-  /** A command to a task. */
   record ToTask(TaskId id, TaskCommand command, long cause) implements PlannedCommand {
     @Override
     public boolean creates() {
@@ -37,9 +36,8 @@ public sealed interface PlannedCommand {
     }
   }
 
-  /** A command to a service. */
   record ToService(ServiceId id, ServiceCommand command, long cause) implements PlannedCommand {
-    /** An automatic change begins a chain of causes, as a request does, and gives its reason. */
+    /** An automatic change starts a new chain of causes, like a user request, with its reason. */
     @Override
     public Cause recordedCause() {
       return command instanceof ServiceCommand.ChangeAutomatically change
@@ -48,22 +46,14 @@ public sealed interface PlannedCommand {
     }
   }
 
-  /** A command to a cluster volume. */
   record ToVolume(VolumeId id, VolumeCommand command, long cause) implements PlannedCommand {}
 
-  /** A command to the cluster object. */
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}
 
-  /**
-   * A command of a deployment.
-   *
-   * @param origin the request that has started the deployment
-   */
+  /** A command of a stack deployment; {@code origin} describes the request that started it. */
   record OfDeployment(DeploymentCause source, Meta origin, DeploymentOrder order, long cause)
       implements PlannedCommand {
-    /**
-     * Returns its metadata, given the planner's own. What a user has asked for bears their name.
-     */
+    /** Returns the command's metadata. Changes that a user requested carry that user's name. */
     public Meta meta(Meta own) {
       if (order instanceof DeploymentOrder.ToItself) {
         return own;

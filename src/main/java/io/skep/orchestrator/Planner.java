@@ -5,25 +5,15 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Set;
 
-/**
- * Plans the commands that bring the swarm into its desired state, for one object at a time.
- *
- * @param <K> identifies an object, such as the id of a service
- */
+/** Plans the commands that bring one object at a time, identified by K, to its desired state. */
 public interface Planner<K> {
-  /** Returns the name of this component, for the principal of its commands. */
+  /** Returns the name of this component, which is recorded as the issuer of its commands. */
   String name();
 
-  /**
-   * Plans for one object. The result depends only on the arguments, except for the ids of new
-   * tasks.
-   */
+  /** Plans for one object. The result depends only on the arguments, except for new task IDs. */
   Plan plan(SwarmView view, K key, Instant now);
 
-  /**
-   * Returns a number that changes when the object is asked for something else. A long plan is given
-   * up then, and made anew.
-   */
+  /** Returns a number that changes with the object's desired state, which aborts a long plan. */
   default long revision(SwarmView view, K key) {
     return 0;
   }
@@ -31,6 +21,6 @@ public interface Planner<K> {
   /** Returns the objects whose plans may change with this event. */
   Set<K> touched(SwarmView before, SwarmView after, LoggedEvent event);
 
-  /** Returns all objects that there may be something to plan for. */
+  /** Returns all objects that may need a plan. */
   Set<K> all(SwarmView view);
 }

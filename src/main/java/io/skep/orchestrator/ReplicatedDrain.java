@@ -19,15 +19,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Moves the tasks of a replicated service off draining nodes, in the order and at the pace of its
- * updates. One plan covers all draining nodes, so they share the parallelism. A task whose data are
- * about to switch nodes is replaced in the same way, but at once.
+ * Moves the tasks of a replicated service off draining nodes, using the order, parallelism and
+ * delay of its update settings. One plan covers all draining nodes, so they share the parallelism.
+ * A task whose local volumes are being switched to another node is replaced in the same way, but
+ * immediately.
  *
- * <p>No state is kept: a move under way is a {@link Handover}. When a node's deadline passes, or it
- * goes down, {@link RestartSupervisor} replaces what is left on it.
+ * <p>Stateless: a move in progress is a {@link Handover}, the pair of an old task and its
+ * replacement. When a node's deadline passes, or it goes down, {@link RestartSupervisor} replaces
+ * its remaining tasks.
  */
 final class ReplicatedDrain {
-  /** Replacements that fail are tried again without limit, so never faster than this. */
+  /** The minimum delay before a failed replacement is retried, because retries are unlimited. */
   private static final Duration LEAST_RETRY = Duration.ofSeconds(5);
 
   private final ServiceContext service;
@@ -37,13 +39,13 @@ final class ReplicatedDrain {
   private final List<SlotTasks> slots;
   private final List<Handover> handovers;
 
-  /** The slots that wait out the delay after a move. */
+  /** The slots that are waiting for the update delay after a move. */
   private final Set<Long> resting = new HashSet<>();
 
-  /** Those, and the slots in which nothing runs. */
+  /** The slots in that delay, plus those in which no task runs. */
   private final Set<Long> unsettled = new HashSet<>();
 
-  /** Takes the slots that stay, without the replacements of the handovers. */
+  /** {@code slots} are those that the service keeps, without the handovers' replacements. */
   ReplicatedDrain(ServiceContext service, List<SlotTasks> slots, List<Handover> handovers) {
     this.service = service;
     this.restarts = new RestartSupervisor(service);
@@ -60,6 +62,7 @@ final class ReplicatedDrain {
     return new UpdateLoad(down, 0, 0, 0);
   }
 
+  /** Whether the task replaces one from a drained node, and can be expected to run. */
   private boolean isArriving(SlotTask task) {
     TaskId old = task.task().replaces();
     return old != null
@@ -69,7 +72,7 @@ final class ReplicatedDrain {
         && !drift.isOn(task);
   }
 
-  /** Whether a drain has a part in the plans of the service. */
+  /** Whether a drain currently affects the service. */
   boolean isUnderWay() {
     return !handovers.isEmpty() || leaving().findAny().isPresent() || load().busy() > 0;
   }
@@ -87,7 +90,7 @@ final class ReplicatedDrain {
         && (service.isDraining(task.task().nodeId()) || service.stopForMove(task).isPresent());
   }
 
-  /** Plans after restarts and updates, and leaves alone what they have dealt with. */
+  /** Runs after the restart and update logic, and skips the tasks that those have handled. */
   void draft() {
     leaving()
         .flatMap(task -> NodeDrain.of(service.view(), task.task().nodeId()).stream())
@@ -175,19 +178,19 @@ final class ReplicatedDrain {
     SlotTask next = handover.replacement();
     NodeId target = next.task().nodeId();
     if (!isLeaving(old)) {
-      stop(next, cause(old)); // The drain was called off.
+      stop(next, cause(old)); // The drain was cancelled.
       return;
     }
     service.keep(old, DrainWait.REPLACEMENT);
     if (service.stopForMove(old).isPresent()) {
       stop(old, cause(old));
     } else if (drift.isOn(next) && !drift.isOn(old)) {
-      // Only the placement has changed, which no update takes up. The next plan begins again.
+      // Only the placement has changed, which triggers no update. The next plan starts over.
       stop(next, service.desiredIndex());
     } else if (!pace.runs(old)) {
       stop(old, cause(old));
     } else if (service.isInvalid(target) || service.isDraining(target)) {
-      // The next plan begins again, so that the task never has two replacements that may run.
+      // The next plan starts over, so that the task never has two replacements that may run.
       stop(next, service.causeOfInvalid(Objects.requireNonNull(target)));
     } else if (service.hasCome(next.task().notBefore())) {
       if (next.hasEnded()) {
@@ -226,8 +229,9 @@ final class ReplicatedDrain {
   }
 
   /**
-   * Whether waiting would not shorten the slot's outage. Slots that have a place to go to are
-   * first: if one of them stayed as the last that serves, it would stay until the deadline.
+   * Whether the old task may stop, because waiting would not shorten the slot's outage. Slots whose
+   * replacement has a node go first: otherwise one of them could be left as the last serving task,
+   * and would stay until the deadline.
    */
   private boolean isPrepared(SlotTask next) {
     return !TaskState.READY.isAfter(next.task().state())
@@ -258,7 +262,7 @@ final class ReplicatedDrain {
     service.draft().desire(task, TaskState.SHUTDOWN, cause);
   }
 
-  /** Returns the move that stops the task, else the last change of the spec of its node. */
+  /** Returns the index of the causing event: a data move, or else the node's last spec change. */
   private long cause(SlotTask task) {
     return service
         .stopForMove(task)

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Plans a replicated service: as many slots with a running task as it has replicas. */
+/** Plans a replicated service, so that it has one slot with a running task for each replica. */
 final class ReplicatedPlan {
   private final CanaryPlan canaries;
   private final ServiceContext service;
@@ -20,7 +20,10 @@ final class ReplicatedPlan {
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  /** Plans, and returns the slots that stay; none while a drain needs plans from all slots. */
+  /**
+   * Plans the service, and returns the slots for which later plans may be incremental. Returns none
+   * during a drain or a canary phase, whose plans need all slots.
+   */
   List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which tasks are replaced when they end, when, and how often. The history of restarts is
- * part of the view, so that it survives a change of the leader.
+ * Decides which tasks are replaced when they end, when, and how often. The restart history is part
+ * of the replicated state, so that it survives a change of leader.
  */
 final class RestartSupervisor {
   /** How long a replacement waits for the old task to stop. */
@@ -30,9 +30,7 @@ final class RestartSupervisor {
     this.service = service;
   }
 
-  /**
-   * Replaces tasks that have ended or lost their node, and starts waiting tasks when they are due.
-   */
+  /** Replaces tasks that have ended or lost their node, and starts waiting tasks when due. */
   void tend(SlotTasks slot, boolean startFirst) {
     for (SlotTask task : slot.wanted()) {
       if (task.hasEnded() || mustLeave(task)) {
@@ -46,7 +44,7 @@ final class RestartSupervisor {
     }
   }
 
-  /** Whether the task's node may not keep it. A job that was told to run may finish in a drain. */
+  /** Whether the task must leave its node. In a drain, a started job task may finish first. */
   boolean mustLeave(SlotTask task) {
     NodeId node = task.task().nodeId();
     if (!service.isJob() || !service.isDraining(node)) {
@@ -61,8 +59,7 @@ final class RestartSupervisor {
 
   private void replace(SlotTasks slot, SlotTask task) {
     if (task.task().desired() == TaskState.READY && !isDue(task)) {
-      // It failed while it was prepared. Wait for its own delay first, to avoid a quick series of
-      // failures.
+      // The task failed during its restart delay. Waits out that delay to avoid a tight loop.
       return;
     }
     NodeId node = task.task().nodeId();
@@ -86,12 +83,11 @@ final class RestartSupervisor {
 
   /**
    * Whether the restart policy allows a replacement for this task once it has ended. A task that
-   * was interrupted or lost its node does not count as an attempt, as its program did not end by
-   * itself.
+   * was interrupted or lost its node is not a failed attempt, because its program did not exit.
    */
   boolean mayRestart(SlotTasks slot, SlotTask task) {
     if (task.task().outcome() == TaskOutcome.WITHDRAWN) {
-      return true; // It has not had its first run.
+      return true; // The task was taken from its node before it started.
     }
     RestartPolicy policy = RestartPolicy.of(task.task().spec());
     boolean isDone =
@@ -128,10 +124,7 @@ final class RestartSupervisor {
         .count();
   }
 
-  /**
-   * The policy's delay before a replacement. There is none for a task that was interrupted or lost
-   * its node: the delay is meant for programs that fail repeatedly.
-   */
+  /** Returns the policy's delay, which is for failing programs: none after an interruption. */
   Duration delay(SlotTask task) {
     return task.task().countsAsAttempt()
         ? RestartPolicy.of(task.task().spec()).delayOrDefault()
@@ -158,7 +151,7 @@ final class RestartSupervisor {
 
   /**
    * Returns the task that must stop first: the replaced one, or during an update any older one;
-   * null if there is none. One that is not told to stop yet comes first, as no wait ends for it.
+   * null if there is none. Prefers one not yet told to stop, because that wait has no timeout.
    */
   private @Nullable SlotTask blocker(SlotTasks slot, SlotTask task, boolean startFirst) {
     return slot.before(task).stream()
@@ -169,8 +162,9 @@ final class RestartSupervisor {
   }
 
   /**
-   * In a drain, the replacement may be much older than the order to stop. The old task then has its
-   * grace period twice: for open requests, and after the signal.
+   * Returns when the timeout for the blocker's stop begins. In a drain, the replacement may be much
+   * older than the order to stop, so the timeout begins two grace periods after that order: one for
+   * open requests, and one after the signal.
    */
   private Instant waitsFrom(SlotTask task, SlotTask blocker) {
     Instant created = task.task().createdAt();
@@ -187,15 +181,16 @@ final class RestartSupervisor {
         List.of(created, blocker.task().updatedAt().plusNanos(grace).plusNanos(grace)));
   }
 
-  /** A task that leaves a drained node may outlast its first replacement. */
+  /**
+   * Whether the task must wait for {@code other}: the task that it replaces, or one that is
+   * stopping on a drained node, which may outlast its first replacement.
+   */
   private boolean precedes(SlotTask other, SlotTask task) {
     return other.id().equals(task.task().replaces())
         || (!other.isWanted() && service.isDrained(other.task().nodeId()));
   }
 
-  /**
-   * The last event that the task had to wait for: its own creation, or the end of an older task.
-   */
+  /** Returns the index of the last event waited for: the task's creation or an older task's end. */
   private static long causeOfPromotion(SlotTasks slot, SlotTask task) {
     return slot.before(task).stream()
         .filter(SlotTask::hasEnded)

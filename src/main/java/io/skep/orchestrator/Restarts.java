@@ -7,13 +7,11 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.List;
 
-/** Tells readers of the view what the orchestrator does about a task that has ended. */
+/** Lets code outside the orchestrator ask whether a task that has ended will be replaced. */
 public final class Restarts {
   private Restarts() {}
 
-  /**
-   * Whether the restart policy allows a replacement. The view must have the task and its service.
-   */
+  /** Whether the restart policy allows a replacement. The task and its service must exist. */
   public static boolean follow(SwarmView view, Slot slot, TaskId id, Instant now) {
     ServiceContext service =
         new ServiceContext(

@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Updates the slots of a service to its present spec, a few at a time.
+ * Updates the slots of a service to its current spec, a few at a time, by the rules of SwarmKit's
+ * updater.
  *
- * <p>No state is kept between plans: the progress of an update is derived from the tasks that it
- * has created, and from when they started and ended. So an update continues after a change of the
- * leader, and a new spec replaces it. The rules are those of SwarmKit's updater.
+ * <p>Stateless: the progress of an update is derived from the tasks that it has created, and from
+ * when they started and ended. So an update continues after a change of leader, and a new spec
+ * supersedes it.
  */
 final class RollingUpdate {
   private static final UpdateConfig DEFAULT = UpdateConfig.of(0);
@@ -73,8 +74,8 @@ final class RollingUpdate {
   }
 
   /**
-   * Whether the slot has had no task since its service was started after a stop. It gets one under
-   * any restart policy, unless its last task has done its work.
+   * Whether the slot has had no task since its stopped service was started again. It then gets one
+   * under any restart policy, unless its last task completed successfully.
    */
   boolean awaitsStart(SlotTasks slot) {
     Task last = slot.newest().task();
@@ -84,11 +85,7 @@ final class RollingUpdate {
             || RestartPolicy.of(last.spec()).alwaysRestarts());
   }
 
-  /**
-   * Plans the next steps for these slots.
-   *
-   * @param refilled other slots, which get a new first task; failures there still count
-   */
+  /** Plans the next steps. Failures also count in {@code refilled} slots, which get a new task. */
   void draft(List<SlotTasks> slots, List<SlotTasks> refilled) {
     draft(slots, refilled, UpdateLoad.NONE);
   }
@@ -102,7 +99,8 @@ final class RollingUpdate {
     List<SlotTasks> dirty = slots.stream().filter(this::hasDrifted).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
     if (transitions.status() == null && !madeIn(all).isEmpty()) {
-      // Only the tasks of the first plan were stored. Their failures count before it goes on.
+      // The first plan's tasks were stored, but not its status. Begins the update first, so that
+      // their failures count before it continues.
       transitions.begin();
       tidy(slots);
       return;
@@ -125,7 +123,7 @@ final class RollingUpdate {
     }
   }
 
-  /** Plans what concerns only this slot, and returns its load; empty if a failure in it counts. */
+  /** Plans for this slot alone and returns its load; empty if it has a failure that counts. */
   Optional<UpdateLoad> draftAlone(SlotTasks slot) {
     List<SlotTasks> alone = List.of(slot);
     tidy(alone);
@@ -139,10 +137,7 @@ final class RollingUpdate {
     slots.forEach(this::finish);
   }
 
-  /**
-   * Whether the task has run for the monitoring time. If that is not over yet, requests to plan
-   * again when it is.
-   */
+  /** Whether the task has run for the monitor period. If not yet, schedules a new plan for then. */
   private boolean runsWell(SlotTask task) {
     Instant since = task.task().runningAt();
     return since != null
@@ -151,16 +146,13 @@ final class RollingUpdate {
         && service.hasCome(since.plus(config.monitorOrDefault()));
   }
 
-  /**
-   * Returns the tasks that tell whether a slot is up to date: those that should run, or else the
-   * last one.
-   */
+  /** Returns the tasks that represent the slot: those that should run, or else the last one. */
   private static List<SlotTask> judged(SlotTasks slot) {
     List<SlotTask> wanted = slot.wanted();
     return wanted.isEmpty() ? List.of(slot.newest()) : wanted;
   }
 
-  /** Whether the slot is outdated or has a surplus task, which a restart may leave too. */
+  /** Whether the slot is outdated or has a surplus task, which a restart may also leave. */
   private boolean hasDrifted(SlotTasks slot) {
     List<SlotTask> judged = judged(slot);
     return judged.size() > 1 || specDrift.isOn(judged.getFirst());
@@ -175,8 +167,8 @@ final class RollingUpdate {
   }
 
   /**
-   * Whether the update does not wait for this slot any more, because its new task has not started
-   * in time. The old task stays until a new one runs.
+   * Whether the update no longer waits for this slot, because its new task has not started in time.
+   * The old task stays until a new one runs.
    */
   private boolean isGivenUp(SlotTasks slot) {
     List<SlotTask> clean = clean(slot);
@@ -185,8 +177,8 @@ final class RollingUpdate {
   }
 
   /**
-   * Returns the failed tasks that the update has created in the slot. If there are none, a slot
-   * that is still outdated at its deadline fails with its new task, whoever has created that.
+   * Returns the failed tasks that the update has created in the slot. If there are none and the
+   * slot is still outdated at its deadline, returns its new task, whoever created that.
    */
   private List<SlotTask> failedIn(SlotTasks slot) {
     List<SlotTask> made = madeIn(slot);
@@ -212,17 +204,17 @@ final class RollingUpdate {
         : CanaryOutcome.isPromoted(service.service(), task);
   }
 
-  /** Whether the task is being replaced, as it has ended or its node may not keep it. */
+  /** Whether the task is being replaced, because it has ended or must leave its node. */
   private boolean isOver(SlotTask task) {
     return task.hasEnded() || service.isInvalid(task.task().nodeId());
   }
 
   /**
-   * Leaves a slot at most two tasks: one of the present spec, and the most advanced other one while
-   * that is needed. Without this, a quick series of updates would fill the slot with tasks.
+   * Leaves a slot at most two tasks: one of the current spec, and the most advanced other one while
+   * that is needed. Otherwise a quick series of updates would fill the slot with tasks.
    *
-   * <p>If neither finds a node, a paused update stops its new task, so that the next free place
-   * does not go to the spec that has caused the pause.
+   * <p>If neither finds a node, a paused update stops its new task, so that the next free capacity
+   * does not go to the spec that caused the pause.
    */
   private void finish(SlotTasks slot) {
     List<SlotTask> wanted = slot.wanted();
@@ -245,9 +237,9 @@ final class RollingUpdate {
   }
 
   /**
-   * Whether a stop-first update has found a new task that does not run beside an old one that does,
-   * as a start-first update leaves them. The new task is then stopped and the slot waits for its
-   * turn, since otherwise all such slots would lose their running tasks at once.
+   * Whether a stop-first update has found a waiting new task beside a running old one, left by an
+   * earlier start-first update. The new task is then stopped and the slot waits for its turn,
+   * because otherwise all such slots would lose their running tasks at the same time.
    */
   private boolean isBeforeItsTurn(SlotTasks slot, SlotTask old, SlotTask next) {
     return !isPaused()
@@ -260,9 +252,9 @@ final class RollingUpdate {
   }
 
   /**
-   * Whether the old task stays beside the new one. With start-first order, one that has a node
-   * stays until the new one runs. In a paused update it stays until the new one has run well, as
-   * the new tasks may have caused the pause.
+   * Whether the old task stays beside the new one. With start-first order, an old task that has a
+   * node stays until the new one runs. In a paused update it stays until the new one has passed the
+   * monitor period, because the new tasks may have caused the pause.
    */
   private boolean needsOld(SlotTasks slot, SlotTask old, SlotTask next) {
     if (isPaused()) {
@@ -274,7 +266,7 @@ final class RollingUpdate {
     return overlaps && !runs(next) && old.task().state() != TaskState.PENDING;
   }
 
-  /** Returns the task that is closest to running; of several, the newest. */
+  /** Of several equally advanced tasks, returns the newest. */
   private SlotTask mostAdvanced(Stream<SlotTask> tasks) {
     return tasks
         .max(
@@ -290,7 +282,7 @@ final class RollingUpdate {
             task -> runs(task) && sickNodes.servesData(task.task(), service.service().spec()));
   }
 
-  /** Returns the task of the present spec that stays. */
+  /** Returns the up-to-date task that the slot keeps. */
   private Optional<SlotTask> fresh(SlotTasks slot) {
     return clean(slot).stream()
         .max(
@@ -299,7 +291,7 @@ final class RollingUpdate {
                 .thenComparingLong(task -> -task.entry().createdIndex()));
   }
 
-  /** Whether the task runs on a node that may keep it. */
+  /** Whether the task is running on a node where it may stay. */
   private boolean runs(SlotTask task) {
     return task.task().state() == TaskState.RUNNING && !isOver(task);
   }
@@ -346,8 +338,8 @@ final class RollingUpdate {
   }
 
   /**
-   * Whether the update waits for a task that an earlier one has created beside a running old task.
-   * Such a slot uses up parallelism, or each resumption would begin with one more slot.
+   * Whether the slot waits for a task that an earlier update created beside a running old one. Such
+   * a slot counts against the parallelism, or each resumed update would start one more slot.
    */
   private boolean awaitsEarlierTask(SlotTasks slot) {
     return madeIn(slot).isEmpty()

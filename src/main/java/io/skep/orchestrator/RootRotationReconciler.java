@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finishes a root rotation once every node has a certificate that the next root signed. A node that
- * is down delays this until it is back or removed, as it could not connect otherwise.
+ * Finishes a rotation of the root CA once every node has a certificate signed by the new root. A
+ * node that is down delays this until it is back or removed, because it could not connect later.
  */
 public final class RootRotationReconciler implements Planner<ClusterId> {
   @Override
@@ -39,10 +39,7 @@ public final class RootRotationReconciler implements Planner<ClusterId> {
     return draft.done();
   }
 
-  /**
-   * Returns the event that caused the end of the rotation: the last change of a node, or the start
-   * of the rotation if all nodes were ready for it before.
-   */
+  /** Returns the event that ends the rotation: the last change of any node or of the cluster. */
   private static long latest(SwarmView view, Versioned<Cluster> cluster) {
     long latest = cluster.index();
     for (Versioned<Node> node : view.nodes().values()) {

@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The input for planning one service, and the draft that collects the plan. */
+/**
+ * The input for planning one service, and the builder that collects the plan's commands. A {@code
+ * cause} is the log index of the event that led to a command.
+ */
 record ServiceContext(
     SwarmView view,
     ServiceId id,
@@ -36,7 +39,7 @@ record ServiceContext(
     Supplier<TaskId> ids,
     Limits limits,
     Plan.Draft draft) {
-  /** The most slots that one plan adds; the next plan goes on from there. */
+  /** The limit on the slots that one plan adds; the next plan continues from there. */
   static final int STEP = 5_000;
 
   static final TaskId TRIAL = new TaskId("trial");
@@ -44,12 +47,12 @@ record ServiceContext(
   private static final TaskSpec EMPTY =
       new TaskSpec(null, null, null, null, null, null, null, null, 0, null);
 
-  /** Returns the same input with an empty draft, to find out what a plan would do. */
+  /** Returns the same input with an empty plan, to find out what a planner would do. */
   ServiceContext withNewDraft() {
     return new ServiceContext(view, id, entry, now, () -> TRIAL, limits, new Plan.Draft());
   }
 
-  /** Returns the input for all tasks but canaries, with the same draft. */
+  /** Returns the context with the service's pre-canary spec, and the same plan builder. */
   ServiceContext stable() {
     var stable =
         new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
@@ -70,14 +73,14 @@ record ServiceContext(
         .or(() -> ServiceRules.goingBack(view, id).against(view));
   }
 
-  /** Returns how many of the slots that the service lacks may be added by this plan. */
+  /** Returns how many of the missing slots this plan may add. */
   long addable(long missing) {
     return missing <= 0 || ServiceLimits.hold(limits, service().spec()).isPresent()
         ? 0
         : Math.min(missing, STEP);
   }
 
-  /** Whether the time has come; true if there is none. If not, requests to plan again then. */
+  /** Whether the time is null or has been reached. If not, schedules a new plan for that time. */
   boolean hasCome(@Nullable Instant time) {
     if (time != null && now.isBefore(time)) {
       draft.wakeAt(time);
@@ -113,7 +116,7 @@ record ServiceContext(
     return node == null ? null : view.node(node).map(Versioned::value).orElse(null);
   }
 
-  /** Whether the node was removed or is down, so that the tasks there cannot be controlled. */
+  /** Whether the node was removed or is down, so that its tasks cannot be controlled. */
   boolean isLost(@Nullable NodeId node) {
     if (node == null) {
       return false;
@@ -122,12 +125,12 @@ record ServiceContext(
     return there == null || there.isDown();
   }
 
-  /** Whether there is no need, or no way, to wait for the end of the task. */
+  /** Whether there is no need, or no way, to wait for the task to end. */
   boolean hasStopped(SlotTask task) {
     return task.hasEnded() || task.willNeverRun() || isLost(task.task().nodeId());
   }
 
-  /** Whether tasks must not stay on the node. */
+  /** Whether tasks must leave the node: it is removed, down, leaving or past its drain deadline. */
   boolean isInvalid(@Nullable NodeId node) {
     Node there = node(node);
     return node != null
@@ -143,14 +146,14 @@ record ServiceContext(
     return there != null && there.isDrained();
   }
 
-  /** Whether the node is drained, and its tasks still have time to leave. */
+  /** Whether the node is set to drain, and its tasks still have time to leave. */
   boolean isDraining(@Nullable NodeId node) {
     return isDrained(node) && !isInvalid(node);
   }
 
   /**
-   * Returns the index of the event by which a move of its slot's data, or a return to an older
-   * copy, stops the task. A later task gets no node until a move is over.
+   * Returns the index of the event that stops the task because its slot's data move to another node
+   * or switch to an older copy. Tasks created later get no node until the move is over.
    */
   OptionalLong stopForMove(SlotTask task) {
     return Stream.concat(
@@ -161,16 +164,13 @@ record ServiceContext(
         .findFirst();
   }
 
-  /** Leaves a task on its draining node, until the deadline at most. */
+  /** Leaves a task on its draining node for now, and schedules a new plan at the deadline. */
   void keep(SlotTask task, DrainWait why) {
     draft.waits(task.id(), why);
     NodeDrain.of(view, task.task().nodeId()).flatMap(NodeDrain::end).ifPresent(draft::wakeAt);
   }
 
-  /**
-   * Returns the index of the event that made the node invalid; if there is none, that of the last
-   * change of the service's desired state.
-   */
+  /** Returns the index of the event that forced tasks off the node, else {@link #desiredIndex}. */
   long causeOfInvalid(NodeId node) {
     Versioned<Node> there = view.nodes().get(node);
     if (there == null) {
@@ -181,7 +181,7 @@ record ServiceContext(
     return byDesired ? there.desiredIndex() : there.index();
   }
 
-  /** Creates a task that starts at once. */
+  /** Creates a task that starts immediately. */
   void createFirst(long slot, @Nullable NodeId node, long cause) {
     draft.create(ids.get(), task(service().stable(), slot, node, goal(), null, null), cause);
   }
@@ -191,7 +191,7 @@ record ServiceContext(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
     UpdateStatus status = service().updateStatus();
     if (replaces != null && service().hasPaused() && status != null && status.lacksImage()) {
-      createCopy(replaces, node, notBefore, cause); // No task can start with the present spec.
+      createCopy(replaces, node, notBefore, cause); // The current spec's image is missing.
       return;
     }
     draft.create(
@@ -200,7 +200,7 @@ record ServiceContext(
         cause);
   }
 
-  /** The same with the spec of the task that it replaces. */
+  /** Creates a waiting task with the spec of the task that it replaces. */
   void createCopy(TaskId replaces, @Nullable NodeId node, Instant notBefore, long cause) {
     Task old = view.task(replaces).orElseThrow().value();
     draft.create(
@@ -220,7 +220,7 @@ record ServiceContext(
         cause);
   }
 
-  /** Creates a canary. No other task gets the present spec until the canaries are promoted. */
+  /** Creates a canary. No other task gets the current spec until the canaries are promoted. */
   void createCanary(long slot, long cause) {
     draft.create(ids.get(), task(service(), slot, null, goal(), null, null), cause);
   }

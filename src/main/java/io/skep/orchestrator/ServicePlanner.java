@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans for one service at a time. Covers replicas, restarts and updates in one planner, so that
- * they never fill the same slot twice.
+ * Plans the commands for one service at a time. A single planner covers replicas, restarts and
+ * updates, so that they never fill the same slot twice.
  */
 public final class ServicePlanner implements Planner<ServiceId> {
   static final String NAME = "orchestrator";
@@ -41,17 +41,11 @@ public final class ServicePlanner implements Planner<ServiceId> {
   private final Supplier<TaskId> ids;
   private final Limits limits;
 
-  /** Creates the planner with the default limits. */
   public ServicePlanner(Supplier<TaskId> ids) {
     this(ids, Limits.DEFAULT);
   }
 
-  /**
-   * Creates the planner.
-   *
-   * @param ids generates the ids of new tasks
-   * @param limits services above them get no further slots
-   */
+  /** {@code ids} generates task IDs. Services that exceed {@code limits} get no further slots. */
   public ServicePlanner(Supplier<TaskId> ids, Limits limits) {
     this.ids = ids;
     this.limits = limits;
@@ -77,7 +71,8 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   /**
-   * Plans from all slots; returns how to get a window for the plans that follow, if there is one.
+   * Plans from all slots. Returns a factory for the incremental planner of the following steps,
+   * which supplies null if the service has none.
    */
   static Supplier<@Nullable Window> draft(ServiceContext service) {
     if (service.service().isStopped()) {
@@ -109,7 +104,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   /**
-   * Completes every update and rollback of a stopped service at once. The Docker CLI would
+   * Completes any update or rollback of a stopped service immediately, because the Docker CLI would
    * otherwise wait for tasks that never come.
    */
   private static void endUpdate(ServiceContext service) {
@@ -178,7 +173,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
             .anyMatch(use -> use.service().equals(name));
   }
 
-  /** Whether the task is part of an update that may wait for a sick node with the slot's data. */
+  /** Whether the task is of an update that may wait for an unhealthy node with the slot's data. */
   private static boolean updatesData(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -186,17 +181,14 @@ public final class ServicePlanner implements Planner<ServiceId> {
         .isPresent();
   }
 
-  /**
-   * Only some changes matter for plans: that a task runs, has ended, cannot be placed, or is
-   * prepared to replace another.
-   */
+  /** Ignores a status unless the task runs, ended, cannot be placed or is ready to replace one. */
   private static Set<ServiceId> byStatus(
       SwarmView before, SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
     TaskState state = changed.status().state();
     Task task = after.task(new TaskId(event.id())).map(Versioned::value).orElse(null);
     if (state != null && state.isTerminal()) {
       Set<ServiceId> services = new HashSet<>(serviceOf(after, after, event));
-      // The reaper may have removed the task by now.
+      // The reaper may already have removed the task.
       after
           .task(new TaskId(event.id()))
           .or(() -> before.task(new TaskId(event.id())))

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Chooses the slots that a replicated service keeps or fills when it is scaled. Those with data in
- * local volumes, or with a cluster volume of a group, come first, whether they run or not.
+ * Chooses the slots that a replicated service keeps or fills when it is scaled. Slots with data in
+ * a local volume, or in a cluster volume of a group, come first, whether they run or not.
  *
- * @param withData for those slots by number, the event at which their data were last used
+ * @param withData for each slot number with data, the log index at which the data were last used
  */
 record SlotChoice(Map<Long, Long> withData, Service service) {
 
@@ -53,9 +53,9 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
   }
 
   /**
-   * Selects the slots to keep when scaling down: those with data by number; of the others first
-   * those with promoted canaries, then those that run, then those that keep the nodes evenly
-   * loaded, then those with lower numbers.
+   * Selects the slots to keep when scaling down. Prefers, in this order: slots with data (lowest
+   * first), with promoted canaries, with running tasks, those that keep the nodes evenly loaded,
+   * and lower numbers.
    */
   List<SlotTasks> keep(List<SlotTasks> occupied, long wanted) {
     if (occupied.size() <= wanted) {
@@ -85,16 +85,13 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
     return kept;
   }
 
-  /** An update that lowers the replicas does so at the promotion, while the canaries serve. */
+  /** Matters because an update that lowers the replicas does so while promoted canaries serve. */
   private boolean hasPromotedCanary(SlotTasks slot) {
     return !service.hasSettled()
         && slot.wanted().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
-  /**
-   * Selects the free slots to fill: those with data that were used last, then those that were
-   * stopped, then the lowest.
-   */
+  /** Selects free slots to fill: most recently used data first, then stopped, then the lowest. */
   SortedSet<Long> fill(Set<Long> taken, List<Long> stopped, long wanted) {
     SortedSet<Long> added = new TreeSet<>();
     withData.entrySet().stream()

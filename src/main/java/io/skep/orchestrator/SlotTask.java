@@ -5,7 +5,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.state.Versioned;
 
-/** A task of a slot. */
+/** A task with its ID and log indexes, as the orchestrator sees it in a service's slot. */
 record SlotTask(TaskId id, Versioned<Task> entry) {
   Task task() {
     return entry.value();
@@ -16,7 +16,6 @@ record SlotTask(TaskId id, Versioned<Task> entry) {
     return task().isWanted();
   }
 
-  /** Whether the task has ended, for any reason. */
   boolean hasEnded() {
     return task().state().isTerminal();
   }
@@ -26,7 +25,7 @@ record SlotTask(TaskId id, Versioned<Task> entry) {
     return !isWanted() && task().state().compareTo(TaskState.ASSIGNED) < 0;
   }
 
-  /** Whether the scheduler has not placed it: it lacks a node, or needs room on its own. */
+  /** Whether the scheduler has tried and failed to place the task. */
   boolean isUnplaceable() {
     return task().state() == TaskState.PENDING && task().status().err() != null;
   }

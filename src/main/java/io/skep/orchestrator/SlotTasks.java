@@ -13,16 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The tasks of one slot, the oldest first; at least one. */
+/** The tasks of one slot (a replica's position in a service), oldest first; never empty. */
 record SlotTasks(Slot slot, List<SlotTask> tasks) {
   private static final Comparator<SlotTask> BY_AGE =
       Comparator.comparingLong(task -> task.entry().createdIndex());
 
-  /** By number, then by node. */
+  /** Sorts slots by number, then by node. */
   static final Comparator<Slot> ORDER =
       Comparator.comparingLong(Slot::number).thenComparing(slot -> String.valueOf(slot.node()));
 
-  /** Reads these tasks, which the view must have. */
+  /** Reads these tasks, which must exist in the view. */
   static SlotTasks of(SwarmView view, Slot slot, Collection<TaskId> ids) {
     return new SlotTasks(
         slot,
@@ -75,7 +75,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.getLast();
   }
 
-  /** Whether one of the tasks runs and should do so. */
+  /** Whether one of the tasks is running and should be. */
   boolean isRunning() {
     return tasks.stream().anyMatch(task -> task.task().isRunning());
   }
@@ -85,7 +85,6 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.stream().anyMatch(other -> other.isWanted() && BY_AGE.compare(other, task) > 0);
   }
 
-  /** Returns the tasks that are older than this one. */
   List<SlotTask> before(SlotTask task) {
     return tasks.stream().filter(other -> BY_AGE.compare(other, task) < 0).toList();
   }

@@ -23,11 +23,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds tasks that do not match the present spec of their service. */
+/** Finds tasks that do not match the current spec of their service. */
 public final class SpecDrift {
   private final ServiceContext service;
 
-  /** A plan asks about each task many times, and comparing specs takes most of its time. */
+  /** Cached because a plan checks each task many times, and comparing specs dominates its cost. */
   private final Map<TaskId, Boolean> known = new HashMap<>();
 
   SpecDrift(ServiceContext service) {
@@ -40,10 +40,7 @@ public final class SpecDrift {
             slotTask.id(), id -> isOn(service.view(), service.service(), slotTask.task()));
   }
 
-  /**
-   * Whether the task is outdated. It is not if the specs are equal, or differ only in their
-   * placement while the task's node meets the new constraints.
-   */
+  /** Whether the task is outdated. A placement change counts only if the node no longer fits. */
   public static boolean isOn(SwarmView view, Service service, Task task) {
     if (task.revision() == service.revision()) {
       return false;
@@ -66,8 +63,8 @@ public final class SpecDrift {
   }
 
   /**
-   * Whether a waiting client must not count the task. With a running canary in each slot, the
-   * Docker CLI would report that the update has converged.
+   * Whether the task must be hidden from a waiting client. With a running canary in every slot, the
+   * Docker CLI would wrongly report that the update has converged.
    */
   public static boolean feignsConvergence(Service service, Task task) {
     return service.isCanary(task.revision())

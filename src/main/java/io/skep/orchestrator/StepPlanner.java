@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the successive plans of one service in a {@link Forecast}. It uses a {@link Window} where
- * it can, so that a step costs the same however many slots the service has. Not thread-safe.
+ * Computes the successive plans of one service in a {@link Forecast}. Uses a {@link Window} where
+ * possible, so that the cost of a step does not depend on the number of slots. Not thread-safe.
  */
 class StepPlanner {
   private final ServiceId id;
@@ -28,7 +28,7 @@ class StepPlanner {
     this.limits = limits;
   }
 
-  /** Plans for a service that exists. */
+  /** Plans for the service, which must exist. */
   Plan plan(SwarmView view, Instant now) {
     ServiceContext service =
         new ServiceContext(
@@ -39,7 +39,7 @@ class StepPlanner {
     return service.draft().done();
   }
 
-  /** Must be told of every event. */
+  /** Must be called for every event. */
   void follow(SwarmView after, LoggedEvent event) {
     if (window == null) {
       return;

@@ -29,20 +29,20 @@ import java.util.stream.LongStream;
 
 /**
  * Removes tasks that are no longer needed: those with desired state REMOVE once they have ended,
- * and the oldest ended ones of a slot beyond the history limit. It keeps the newest task of each
- * slot, the one whose container the next task {@linkplain SlotContainers reuses} and, during an
- * update, all tasks that the update has created, as its progress is derived from them. A scheduled
- * job keeps as many runs as the history limit says, each with its own history.
+ * and a slot's oldest ended tasks beyond the history limit.
+ *
+ * <p>Keeps the newest task of each slot, the task whose container the next one {@linkplain
+ * SlotContainers reuses}, and all tasks created by an update in progress, because its progress is
+ * derived from them. A scheduled job keeps as many runs as the history limit allows, each with its
+ * own history.
  */
 public final class TaskReaper implements Planner<ServiceId> {
   private final Limits limits;
 
-  /** Creates the reaper with the default limits. */
   public TaskReaper() {
     this(Limits.DEFAULT);
   }
 
-  /** Creates a reaper that keeps no more ended tasks than these limits allow. */
   public TaskReaper(Limits limits) {
     this.limits = limits;
   }
@@ -73,7 +73,7 @@ public final class TaskReaper implements Planner<ServiceId> {
     return draft.done();
   }
 
-  /** Returns the slots of each of the last runs apart, and forgets what is older. */
+  /** Splits the slots by run for the most recent runs, and removes the tasks of older runs. */
   private List<SlotTasks> ofKeptRuns(
       SwarmView view, ServiceId id, List<SlotTasks> slots, Plan.Draft draft) {
     Versioned<Service> job = view.service(id).orElseThrow();

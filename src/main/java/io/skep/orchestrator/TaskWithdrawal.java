@@ -16,8 +16,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes the tasks that a sick node has not started away from it. They end as interrupted, so they
- * are replaced at once, and count neither as a restart nor as a failure of an update.
+ * Withdraws unstarted tasks from a node that has a condition, such as a full disk, which prevents
+ * their start. They end as interrupted, so they are replaced immediately, and count neither as a
+ * restart nor as a failure of an update.
  */
 final class TaskWithdrawal {
   private final SwarmView view;
@@ -30,7 +31,7 @@ final class TaskWithdrawal {
     this.node = node;
   }
 
-  /** Returns the last status of a task that is to leave the node; empty if it stays. */
+  /** Returns the final status of a task that must leave the node; empty if it stays. */
   Optional<TaskStatus> of(Versioned<Task> entry, Instant now) {
     Task task = entry.value();
     if (node.value().conditions().isEmpty() || !task.isRunnable() || !isUnstarted(task)) {
@@ -51,8 +52,8 @@ final class TaskWithdrawal {
   }
 
   /**
-   * A task leaves a condition that most nodes share only if it is older than the node's last
-   * change. Its replacement comes back if no healthy node has room, and must stay then.
+   * Returns a condition that most nodes share, if a healthy node exists and the task predates the
+   * node's last change. Otherwise a replacement that lands here again would be withdrawn forever.
    */
   private Optional<NodeCondition> widespread(Versioned<Task> entry) {
     boolean usesNetworks = SickNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());
@@ -69,15 +70,16 @@ final class TaskWithdrawal {
   }
 
   /**
-   * The container of a starting task may run without the managers knowing. So it stays if it must
-   * not run twice or has data, and if its engine can still report that it has become healthy.
+   * Whether the task can safely be treated as not started. A starting task's container may be
+   * running without the managers knowing, so the task stays if it must not run twice, if it has
+   * data, or if its engine can still report that the container has become healthy.
    */
   private boolean isUnstarted(Task task) {
     if (task.state() != TaskState.STARTING) {
       return TaskState.STARTING.isAfter(task.state());
     }
     if (task.status().awaitsDisk()) {
-      return true; // An agent starts no container before it has stored this state.
+      return true; // An agent starts no container before it has stored this state on disk.
     }
 
     ContainerStatus container = task.status().containerStatus();

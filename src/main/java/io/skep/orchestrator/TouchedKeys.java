@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reports the objects whose plans may have changed, and wakes nobody if there are none. */
+/**
+ * Listens to the swarm's events, and reports the keys of the objects that a {@link Planner} must
+ * plan again. Reports nothing for a batch that affects none.
+ */
 public final class TouchedKeys<K> implements ViewListener {
   private final Planner<K> planner;
   private final Consumer<Set<K>> report;
@@ -20,7 +23,7 @@ public final class TouchedKeys<K> implements ViewListener {
     this.report = report;
   }
 
-  /** Starts to listen, and returns the view from which on changes are reported. */
+  /** Starts listening, and returns the view after which changes are reported. */
   public synchronized SwarmView follow(LiveView live) {
     seen = live.listen(this);
     return seen;

@@ -24,33 +24,31 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the swarm on which commands take effect at once, by the entities' own deciders. Nothing
- * is written to the journal. Tasks get no addresses in networks. Not thread-safe.
+ * An in-memory copy of the swarm for dry runs. Commands take effect immediately, through the
+ * entities' real deciders (their state machines). Nothing is persisted, and tasks get no network
+ * addresses. Not thread-safe.
  */
 public final class TrialSwarm {
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
-  /** Is told of each event. */
   public interface Listener {
-    /** Called after an event, with the views before and after it. */
+    /** Called after each event, with the swarm's state before and after it. */
     void happened(SwarmView before, SwarmView after, LoggedEvent event);
   }
 
   private final Listener listener;
   private SwarmView view;
 
-  /** Creates a copy that starts with this view. */
   public TrialSwarm(SwarmView view, Listener listener) {
     this.view = view;
     this.listener = listener;
   }
 
-  /** Returns the present view. */
   public SwarmView view() {
     return view;
   }
 
-  /** Applies an event without asking anyone. */
+  /** Applies an event without validating it. */
   public void append(String persistenceId, Object event, Meta meta) {
     SwarmView before = view;
     LoggedEvent next =
@@ -59,12 +57,7 @@ public final class TrialSwarm {
     listener.happened(before, view, next);
   }
 
-  /**
-   * Carries out a command of a plan; those to the cluster object, to volumes and of deployments are
-   * ignored.
-   *
-   * @param planner the name of the component that has planned it
-   */
+  /** Executes a task or service command in the name of a planner, and ignores other kinds. */
   public void carryOut(PlannedCommand command, String planner, Instant now) {
     Meta meta = new Meta(now, Principal.system(planner), Cause.event(command.cause()));
     switch (command) {
@@ -76,7 +69,7 @@ public final class TrialSwarm {
     }
   }
 
-  /** Carries out what the scheduler has decided. */
+  /** Applies the scheduler's decisions. */
   public void carryOut(Placements found, Instant now) {
     Meta meta = new Meta(now, Principal.system("scheduler"), Cause.event(view.index()));
     for (Placements.Placed placed : found.placed()) {

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 /** The tasks of a stopped service whose containers are not known to have ended. */
 public record UnstoppedTasks(SwarmView view, List<Task> tasks) {
-  /** Finds those of a service. */
   public static UnstoppedTasks of(SwarmView view, ServiceId id) {
     return new UnstoppedTasks(
         view,
@@ -24,12 +23,12 @@ public record UnstoppedTasks(SwarmView view, List<Task> tasks) {
             .toList());
   }
 
-  /** Returns those that can still end: all but the tasks of nodes that are down. */
+  /** Returns the tasks that can still end: all but those on nodes that are down. */
   public Stream<Task> reachable() {
     return tasks.stream().filter(task -> node(task).filter(Node::isDown).isEmpty());
   }
 
-  /** Says how many there are, and which of their nodes do not answer; empty if there are none. */
+  /** Describes the count of tasks and their unresponsive nodes; empty if there are no tasks. */
   public Optional<String> words() {
     String away =
         tasks.stream()

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether too many of the tasks that an update has created have failed. */
+/** Decides whether too many of the tasks that a rolling update has created have failed. */
 final class UpdateFailures {
   private final UpdateTimeout limit;
   private final UpdateConfig config;
@@ -20,13 +20,7 @@ final class UpdateFailures {
     this.config = config;
   }
 
-  /**
-   * Returns the failed task with which the failure ratio was exceeded, in order of time; empty if
-   * it was not.
-   *
-   * @param tasks the failed tasks of the update
-   * @param affected the number of slots that the update changes
-   */
+  /** Returns the first of the failed tasks with which the failure ratio was exceeded, if any. */
   Optional<SlotTask> tooMany(List<SlotTask> tasks, long affected) {
     if (FailureAction.CONTINUE.is(config.failureAction())) {
       return Optional.empty();
@@ -45,14 +39,13 @@ final class UpdateFailures {
     return limit.isOver(task) || ended == null ? limit.end(task).orElse(Instant.MAX) : ended;
   }
 
-  /** Whether a task that the update has created counts as failed. */
   boolean hasFailed(SlotTask task) {
     return endedEarly(task) || limit.isOver(task);
   }
 
   /**
-   * As in Swarm, any end within the monitoring time counts, unless the task was cut short, or was
-   * stopped because the service has fewer slots now.
+   * Whether the task ended within the monitor period. As in Docker Swarm any end counts, unless the
+   * task was interrupted from outside, or was stopped because the service was scaled down.
    */
   boolean endedEarly(SlotTask slotTask) {
     Task task = slotTask.task();

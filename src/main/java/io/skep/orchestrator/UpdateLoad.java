@@ -1,11 +1,11 @@
 package io.skep.orchestrator;
 
 /**
- * What some slots add to the counts by which an update decides.
+ * The counters by which a rolling update limits its parallelism, summed over some slots.
  *
- * @param busy tasks of the update that are not up, or up for less than the delay
+ * @param busy tasks of the update that are not running yet, or for less than the update delay
  * @param unplaced tasks of the update that find no node, in slots where nothing runs
- * @param lost how many fewer of the slots run than before the update
+ * @param lost how many fewer of the slots are running than before the update
  * @param affected slots that the update changes
  */
 record UpdateLoad(long busy, long unplaced, long lost, long affected) {
@@ -22,9 +22,9 @@ record UpdateLoad(long busy, long unplaced, long lost, long affected) {
   }
 
   /**
-   * How much of the parallelism is in use. Tasks that cannot be placed count only as far as the
-   * update has reduced the number of running tasks: so the update does not wait for slots that had
-   * no running task before either.
+   * Returns how much of the parallelism is in use. Unplaced tasks count only as far as the update
+   * has reduced the number of running tasks, so that it does not wait for slots that had no running
+   * task before either.
    */
   long inProgress() {
     return busy + Math.min(unplaced, Math.max(0, lost));

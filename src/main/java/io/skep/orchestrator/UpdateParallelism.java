@@ -7,18 +7,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Counts how many slots an update is working on, to compare with its parallelism. */
+/** Counts the slots that a rolling update is working on, to compare with its parallelism. */
 final class UpdateParallelism {
   private final ServiceContext service;
   private final Function<SlotTasks, List<SlotTask>> madeIn;
   private final UpdateTimeout limit;
   private final long delayNanos;
 
-  /**
-   * Creates the counter.
-   *
-   * @param madeIn returns the tasks of a slot that the update has created
-   */
   UpdateParallelism(
       ServiceContext service,
       Function<SlotTasks, List<SlotTask>> madeIn,
@@ -40,7 +35,7 @@ final class UpdateParallelism {
       lost += (ranBefore(slot, made) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
       for (SlotTask task : made) {
         if (limit.isOver(task)) {
-          continue; // the update does not wait for it any more
+          continue; // The update no longer waits for this task.
         }
         if (task.isWanted() && task.isUnplaceable() && !slot.isRunning()) {
           unplaced++;
@@ -52,10 +47,7 @@ final class UpdateParallelism {
     return new UpdateLoad(busy, unplaced, lost, 0);
   }
 
-  /**
-   * Whether the slot had a running task when the update reached it; if it has not yet, when the
-   * update began.
-   */
+  /** Whether the slot was running when the update reached it; if not reached, when it began. */
   private boolean ranBefore(SlotTasks slot, List<SlotTask> made) {
     if (made.isEmpty()) {
       UpdateStatus status = service.service().updateStatus();
@@ -63,7 +55,7 @@ final class UpdateParallelism {
       return slot.wanted().stream()
           .anyMatch(task -> ranAt(task.task(), start == null ? service.now() : start));
     }
-    // A task of an earlier start-first update that never ran has left the old one running.
+    // Skips tasks of earlier start-first updates that never ran, as the old task kept running.
     List<SlotTask> before =
         slot.before(made.getFirst()).stream()
             .filter(task -> !task.isMadeByUpdate() || task.task().runningAt() != null)
@@ -77,16 +69,16 @@ final class UpdateParallelism {
         && (task.endedAt() == null || !task.endedAt().isBefore(time));
   }
 
-  /** Whether the task is not up yet, or has been up for less than the delay. */
+  /** Whether the task is not running yet, or has been for less than the update delay. */
   private boolean isBusy(SlotTask task) {
     Instant up = upAt(task);
     return up == null || !service.hasCome(up.plusNanos(delayNanos));
   }
 
   /**
-   * Returns when the task first ran, or if it never did, when it ended or was told to stop; null if
-   * none of these. A task that was told to stop is not waited for, as on a node that is down its
-   * end may only be recorded after a day.
+   * Returns when the task first ran, or else when it ended or was told to stop; null if none of
+   * these has happened. A task that was told to stop is not waited for, because on a node that is
+   * down its end may be recorded only after a day.
    */
   static @Nullable Instant upAt(SlotTask slotTask) {
     Task task = slotTask.task();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Limits how long an update waits for each of its tasks to run. A task that exceeds the limit
- * counts as failed; if the failure action is to continue, the update goes on without it.
+ * Limits how long a rolling update waits for each of its tasks to run. A task that exceeds the
+ * limit counts as failed; if the failure action is to continue, the update proceeds without it.
  */
 final class UpdateTimeout {
   private final ServiceContext service;
@@ -21,23 +21,23 @@ final class UpdateTimeout {
     this.deadline = UpdateDeadline.of(service.service().spec());
   }
 
-  /** Returns the deadline of the task; empty if it has run or ended, or if there is no limit. */
+  /** Returns the task's deadline; empty if it has run or ended, or if there is no timeout. */
   Optional<Instant> end(SlotTask task) {
     return UpdateParallelism.upAt(task) == null
         ? deadline.map(task.task().createdAt()::plus)
         : Optional.empty();
   }
 
-  /** Whether the task has exceeded its deadline. If not, requests to plan again at that time. */
+  /** Whether the task has exceeded its deadline. If not, schedules a new plan for that time. */
   boolean isOver(SlotTask task) {
     return end(task).filter(service::hasCome).isPresent();
   }
 
   /**
-   * Whether a slot has exceeded the deadline. If not, requests to plan again at that time.
+   * Whether a slot has exceeded its deadline. If not, schedules a new plan for that time.
    *
-   * @param made the tasks that the update has created there; the deadline is that of the last one
-   * @param clean its wanted tasks of the present spec, which count if the update has created none
+   * @param made the tasks that the update has created in the slot; the last one sets the deadline
+   * @param clean the slot's up-to-date tasks, which count if the update has created none
    */
   boolean isPast(List<SlotTask> made, List<SlotTask> clean) {
     Optional<Instant> start =
@@ -48,8 +48,8 @@ final class UpdateTimeout {
   }
 
   /**
-   * Returns when the update began to wait for a task that it has not created: at its own start, or
-   * at the task's creation if that is later. A restart of a task that never ran gains no time.
+   * Returns when the update began to wait for a task that it has not created: at the update's
+   * start, or at the task's creation if later. Retrying a task that never ran gains no time.
    */
   private Instant waitsSince(Task task) {
     UpdateStatus status = service.service().updateStatus();

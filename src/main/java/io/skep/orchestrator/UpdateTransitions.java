@@ -23,8 +23,9 @@ record UpdateTransitions(
     UpdateConfig config,
     UpdateTimeout limit) {
   /**
-   * How long a rollback lasts, also one that replaces no task. A {@code docker service update} that
-   * finds the old tasks running reports a rollback only if it sees {@code rollback_started}.
+   * The minimum duration of a rollback, even one that replaces no task. A {@code docker service
+   * update} that finds the old tasks running reports a rollback only if it sees {@code
+   * rollback_started}.
    */
   private static final Duration MIN_ROLLBACK_TIME = Duration.ofSeconds(2);
 
@@ -38,9 +39,7 @@ record UpdateTransitions(
         service.desiredIndex());
   }
 
-  /**
-   * Pauses the update or rolls it back, because this task has ended early or is past its deadline.
-   */
+  /** Pauses or rolls back the update, because this task has ended early or timed out. */
   void fail(SlotTask task, boolean endedEarly) {
     order(
         failure(
@@ -75,12 +74,10 @@ record UpdateTransitions(
         : new SetUpdateStatus(revision, next);
   }
 
-  /**
-   * Completes the update after the monitoring time. All slots are up to date or given up by now.
-   */
+  /** Completes the update after the monitor period. All slots must be up to date or timed out. */
   void complete(List<SlotTask> made) {
     boolean back = isState(UpdateState.ROLLBACK_STARTED);
-    // ClockShift does not move a service's updatedAt, so a time in the future delays nothing.
+    // If the clock was set back, the service's updatedAt is in the future and must delay nothing.
     Instant began = service.service().updatedAt();
     Instant until =
         back && !began.isAfter(service.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;

@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The window of a rolling update. A slot rests while a plan for it alone has no commands. Plans
- * then see only its load, until one of its tasks changes, a time that it waits for comes, or its
- * turn in the update is near.
+ * Plans a rolling update incrementally. A slot is <i>idle</i> while a plan for it alone has no
+ * commands. Plans then see only its {@link UpdateLoad} counters, until one of its tasks changes, a
+ * time that it waits for arrives, or its turn in the update is near.
  */
 final class UpdateWindow implements Window {
   private final ServiceId service;
@@ -28,7 +28,7 @@ final class UpdateWindow implements Window {
   private final Set<Slot> moving = new TreeSet<>(SlotTasks.ORDER);
   private final Map<Slot, Rest> resting = new HashMap<>();
 
-  /** The resting slots that are still to be updated, in the order of their turns. */
+  /** The idle slots that have yet to be updated, in update order. */
   private final SortedSet<Rest> waiting =
       new TreeSet<>(Comparator.comparing(Rest::runs).thenComparing(Rest::slot, SlotTasks.ORDER));
 
@@ -38,7 +38,7 @@ final class UpdateWindow implements Window {
 
   private record Rest(Slot slot, UpdateLoad load, boolean runs, Instant until) {}
 
-  /** Creates the window over the slots that the last plan has given to the update. */
+  /** {@code slots} are those that the last full plan passed to the update. */
   UpdateWindow(ServiceId service, boolean global, List<SlotTasks> slots) {
     this.service = service;
     this.global = global;

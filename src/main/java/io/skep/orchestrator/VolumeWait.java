@@ -4,11 +4,11 @@ import io.skep.entity.task.Task;
 import io.skep.model.spec.TaskState;
 import java.util.Optional;
 
-/** Tells that a task has its node, and waits there for a cluster volume. */
+/** Detects that an assigned task is waiting on its node for a cluster volume. */
 public final class VolumeWait {
   private VolumeWait() {}
 
-  /** Returns the reason that the leader has put into its status; empty if there is no such wait. */
+  /** Returns the reason from the task's status; empty if the task is not waiting for a volume. */
   public static Optional<String> of(Task task) {
     return Optional.ofNullable(task.status().err())
         .filter(
@@ -16,7 +16,7 @@ public final class VolumeWait {
                 task.isRunnable() && lacksContainer(task) && why.startsWith("waiting for volume "));
   }
 
-  /** Whether it has cluster volumes and no container, which it gets only once they are mounted. */
+  /** Whether the task has cluster volumes but no container, which is created after the mounts. */
   public static boolean lacksContainer(Task task) {
     return !task.volumes().isEmpty()
         && TaskState.RUNNING.isAfter(task.state())

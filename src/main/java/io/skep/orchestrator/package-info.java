@@ -2,8 +2,8 @@
  * Brings the swarm into its desired state: reconcilers, restarts, updates, the task reaper and the
  * constraint enforcer.
  *
- * <p>Plans are pure functions of the view and the time, executed by small actors. No component
- * keeps state of its own, so that a new leader continues where the old one stopped.
+ * <p>A plan is a list of commands, computed as a pure function of the view (the swarm's state) and
+ * the time. Planners keep no state, so that a new leader continues where the old one stopped.
  */
 @NullMarked
 package io.skep.orchestrator;

@@ -23,14 +23,14 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The addresses of networks, services and tasks.
+ * The subnets, IP addresses and published ports allocated to networks, services and tasks.
  *
- * <p>The leader decides on them with the {@code allocate} methods, and its decisions are part of
- * the events. Events of early versions lack them: for these, the view derives the addresses in the
- * order of the log, by rules that must never change, as addresses in use would be allocated again.
+ * <p>The leader chooses them with the {@code allocate} methods and stores its choices in the
+ * events. Events of early releases lack them, so the view derives those addresses in log order. The
+ * rules for that must never change, because addresses in use would be allocated again.
  *
- * @param lastCut the end of the block that was allocated last from the pools
- * @param lastPorts the port that was assigned last, by protocol
+ * @param lastCut the last address of the subnet most recently allocated from the swarm's pools
+ * @param lastPorts the most recently assigned port, by protocol
  */
 public record AddressAllocations(
     PMap<NetworkId, NetworkAddresses> networks,
@@ -42,7 +42,6 @@ public record AddressAllocations(
   private static final String DEFAULT_POOL = "10.0.0.0/8";
   private static final int DEFAULT_SIZE = 24;
 
-  /** No allocations. */
   static final AddressAllocations NONE =
       new AddressAllocations(
           HashTreePMap.empty(), HashTreePMap.empty(), -1, FIRST_VXLAN - 1, PortAllocations.BEFORE);
@@ -58,10 +57,10 @@ public record AddressAllocations(
   }
 
   /**
-   * Decides on the subnets and the VXLAN identifiers of a new overlay network. Empty for a network
-   * that needs none, and if there is no free subnet.
+   * Chooses the subnets and VXLAN IDs of a new overlay network. Returns empty if the network needs
+   * none, or if there is no free subnet.
    *
-   * @param routes those of all nodes, which the subnet avoids as far as the pools allow
+   * @param routes the routes of all nodes, which the subnet avoids as far as the pools allow
    */
   public Optional<NetworkAllocation> allocate(
       NetworkSpec spec, @Nullable Versioned<Cluster> cluster, List<HostRoute> routes) {
@@ -91,7 +90,7 @@ public record AddressAllocations(
     return Optional.of(new NetworkAllocation(pools, vxlans));
   }
 
-  /** Whether there has been no network but the first, and nothing has had an address in it. */
+  /** Whether at most one network was ever allocated, and none of its addresses was ever used. */
   public boolean isUnused() {
     return lastVxlan < FIRST_VXLAN
         || (lastVxlan == FIRST_VXLAN
@@ -101,7 +100,6 @@ public record AddressAllocations(
                 .allMatch(subnet -> subnet.cursor() < subnet.range().base()));
   }
 
-  /** Whether another network uses this VXLAN network identifier. */
   public boolean isVxlanTaken(long vxlan) {
     return networks.values().stream().anyMatch(other -> other.vxlans().contains(vxlan));
   }
@@ -126,7 +124,7 @@ public record AddressAllocations(
         lastPorts);
   }
 
-  /** Derives the addresses of a new network whose event does not name them. */
+  /** Derives the subnets and VXLAN ID of a new network whose event does not contain them. */
   AddressAllocations with(NetworkId id, NetworkSpec spec, @Nullable Versioned<Cluster> cluster) {
     if (spec.predefined() || !spec.spans()) {
       return this;
@@ -185,7 +183,7 @@ public record AddressAllocations(
         Ipv4Block block = new Ipv4Block(at, Math.max(bits, pool.bits()));
         long routed = avoided.endOfOverlap(block);
         if (routed >= 0) {
-          at += (routed - at) / step * step; // Passes over the rest of a wide route.
+          at += (routed - at) / step * step; // Skips the rest of a wide route.
         } else if (!isTaken(block)) {
           return Optional.of(block);
         }
@@ -194,7 +192,7 @@ public record AddressAllocations(
     return Optional.empty();
   }
 
-  /** Whether there are enough free ports for those that the swarm must assign. */
+  /** Whether enough ports are free for the spec's dynamically assigned published ports. */
   public boolean hasPortsFor(ServiceId id, ServiceSpec spec) {
     return PortAllocations.pick(this, id, spec).enough();
   }
@@ -217,7 +215,6 @@ public record AddressAllocations(
     return true;
   }
 
-  /** Whether the swarm's pools have a free subnet. */
   public boolean hasSubnetLeft(@Nullable Versioned<Cluster> cluster) {
     return cut(cluster, RoutedSubnets.NONE).isPresent();
   }
@@ -227,10 +224,10 @@ public record AddressAllocations(
   }
 
   /**
-   * Decides on the addresses of a service with this spec. It keeps those that it has.
+   * Chooses the virtual IPs and published ports of a service, keeping those that it already has.
    *
-   * @param reserved whether an address has been promised to another command under way
-   * @return without an address in a network that has none left
+   * @param reserved whether an address is reserved for another command in progress
+   * @return the addresses, without a virtual IP for any network that is full
    */
   public ServiceAddresses allocate(
       ServiceId id,
@@ -273,7 +270,7 @@ public record AddressAllocations(
         .map(cidr -> new AllocatedAddress(network, cidr));
   }
 
-  /** Returns an address that a user wants; empty if the network does not have it, or it is used. */
+  /** Returns a specific address; empty if it is outside the network or in use. */
   public Optional<AllocatedAddress> wanted(NetworkId network, String ip) {
     return of(network)
         .flatMap(there -> there.free(ip))
@@ -291,7 +288,7 @@ public record AddressAllocations(
         PortAllocations.lastOf(lastPorts, before.ports(), decided.ports()));
   }
 
-  /** Releases the addresses that a task held, and records those that it holds now. */
+  /** Replaces the addresses that a task or container held with those that it holds now. */
   AddressAllocations with(List<AllocatedAddress> had, List<AllocatedAddress> has, Instant now) {
     return new AddressAllocations(
         exchanged(had, has, now), services, lastCut, lastVxlan, lastPorts);
@@ -315,10 +312,7 @@ public record AddressAllocations(
     return all;
   }
 
-  /**
-   * Derives the addresses of a service from its present spec, after an event that does not name
-   * them; null releases them.
-   */
+  /** Derives a service's addresses from its spec if the event lacks them; null releases them. */
   AddressAllocations with(
       ServiceId id, @Nullable Service found, SharedObjects shared, Instant now) {
     Service service = found != null && Endpoints.canBeReached(found.spec()) ? found : null;

@@ -3,14 +3,13 @@ package io.skep.state;
 import java.util.List;
 
 /**
- * What a manager needs in place of the events that have moved to the archive.
+ * The state that a manager loads instead of replaying the events that were moved to the archive.
  *
- * @param view the swarm after the last of them
- * @param tree the right edge of the Merkle tree over them, in base64
- * @param destroyedKeys the objects whose keys they have destroyed, by persistence id
+ * @param view the swarm after the last archived event
+ * @param tree the right edge of the Merkle tree over the archived events, in base64
+ * @param destroyedKeys the persistence IDs of the objects whose encryption keys were destroyed
  */
 public record ArchivedState(SwarmView view, String tree, List<String> destroyedKeys) {
-  /** Copies the list. */
   public ArchivedState {
     destroyedKeys = List.copyOf(destroyedKeys);
   }

@@ -16,31 +16,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How far the canaries of a service are while they wait for promotion.
+ * The progress of a service's canary tasks while they wait for promotion.
  *
- * @param wanted how many there should be: at most one for each replica
- * @param tasks those that have not been told to stop, by slot and age
+ * @param wanted how many canaries there should be: at most one for each replica
+ * @param tasks the canaries that have not been told to stop, sorted by slot and age
  */
 public record CanaryProgress(
     CanaryPhase phase, CanaryPolicy policy, long wanted, List<Canary> tasks) {
-  /**
-   * One canary.
-   *
-   * @param healthy whether it runs, which includes its health check, on a node that answers
-   */
+  /** A canary task. It is healthy if it runs, passes its health check and its node is ready. */
   public record Canary(TaskId id, Versioned<Task> entry, boolean healthy) {
-    /** Returns its state. */
     public Task task() {
       return entry.value();
     }
   }
 
-  /** Copies the list. */
   public CanaryProgress {
     tasks = List.copyOf(tasks);
   }
 
-  /** Returns that of a service; empty unless it awaits a promotion. */
+  /** Returns the progress of a service; empty unless the service awaits a promotion. */
   public static Optional<CanaryProgress> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     CanaryPhase phase = service == null ? null : service.waitingCanaries().orElse(null);
@@ -73,17 +67,16 @@ public record CanaryProgress(
             .isPresent();
   }
 
-  /** Returns how many are healthy. */
   public long healthy() {
     return tasks.stream().filter(Canary::healthy).count();
   }
 
-  /** Whether all are there and healthy, so that they may be promoted. */
+  /** Whether all canaries exist and are healthy, so that they may be promoted. */
   public boolean isReady() {
     return tasks.size() >= wanted && healthy() == tasks.size();
   }
 
-  /** Returns when they promote themselves if they stay healthy; empty if not, or not known yet. */
+  /** Returns the time of the automatic promotion; empty if there is none or it is not yet known. */
   public Optional<Instant> promotesAt() {
     Duration after = policy.promoteAfter();
     return after == null || !isReady()
@@ -94,12 +87,12 @@ public record CanaryProgress(
             .map(last -> last.plus(after));
   }
 
-  /** Returns when they are taken back unless promoted; empty if there is no limit. */
+  /** Returns when the canaries are rolled back unless promoted; empty if there is no limit. */
   public Optional<Instant> deadline() {
     return Optional.ofNullable(policy.deadline()).map(phase.startedAt()::plus);
   }
 
-  /** Says how many are healthy, and what keeps one from starting. */
+  /** Describes how many canaries are healthy, with the first error that a canary has. */
   public String words() {
     return "%s of %s %s healthy".formatted(healthy(), wanted, wanted == 1 ? "canary" : "canaries")
         + tasks.stream()

@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
 /**
- * Moves the times from which delays are counted when the leader's clock is set. Plans compare these
- * times with the time of day, so a delay keeps its length if both move by the same step.
+ * Adjusts the view's timestamps when the leader's wall clock jumps. Delays are measured by
+ * comparing these timestamps with the wall clock, so a delay keeps its length only if both move by
+ * the same amount.
  *
- * <p>Each event names its clock by {@link Meta#clockOffset}, and the view is moved to that clock
- * before the event is applied. Times of schedules and of expiry stay, as they mean a time of day. A
- * new field from which a delay is counted must be added here.
+ * <p>Each event identifies its clock by {@link Meta#clockOffset}, and the view is shifted to that
+ * clock before the event is applied. Schedules and expiry times are not shifted, because they mean
+ * a wall-clock time. Any new field from which a delay is measured must be added here.
  */
 public final class ClockShift {
   private final long millis;
@@ -34,14 +35,14 @@ public final class ClockShift {
     this.millis = millis;
   }
 
-  /** Returns the view by the clock with this offset. Takes time in proportion to its size. */
+  /** Returns the view shifted to the clock with this offset. Linear in the size of the view. */
   public static SwarmView to(SwarmView view, long offset) {
     return offset == view.clockOffset()
         ? view
         : new ClockShift(offset - view.clockOffset()).view(view);
   }
 
-  /** Returns the view by the clock of its next event. */
+  /** Returns the view shifted to the clock of the event that is applied next. */
   static SwarmView forEvent(SwarmView view, LoggedEvent logged) {
     Long offset = logged.recorded().meta().clockOffset();
     long wanted = Objects.requireNonNullElse(offset, 0L);
@@ -49,18 +50,18 @@ public final class ClockShift {
       return view;
     }
     return switch (logged.kind()) {
-      // The retention removes these at any time, so no state may depend on them.
+      // History retention may remove these events at any time, so no state may depend on them.
       case REQUEST, REFUSAL, EXEC -> view;
       default -> to(view, wanted);
     };
   }
 
-  /** Whether the event's time and offset are those of a leader's clock. */
+  /** Whether the event's time and offset come from a leader's clock. */
   public static boolean hasClock(LoggedEvent logged) {
     return logged.kind() != EntityKind.TERM && !(logged.recorded().event() instanceof EmptiedEvent);
   }
 
-  /** Returns the last time at which something happened from which a delay may be counted. */
+  /** Returns the newest timestamp in the view from which a delay may be measured. */
   public static Instant latest(SwarmView view) {
     Deployments deployments = view.shared().deployments();
     return Stream.of(

@@ -18,9 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The stacks of a view in the terms of Docker Compose: as projects with named containers. */
+/** Presents the stacks of the swarm as Docker Compose projects with named containers. */
 public record ComposeStacks(SwarmView view) {
-  /** Returns the services of all stacks, by the name of their stack. */
   private Stream<Map.Entry<String, ServiceId>> members() {
     return view.services().entrySet().stream()
         .flatMap(
@@ -29,7 +28,6 @@ public record ComposeStacks(SwarmView view) {
                     .map(stack -> Map.entry(stack, each.getKey())));
   }
 
-  /** Returns the services of all stacks. */
   public List<ServiceId> services() {
     return members().map(Map.Entry::getValue).toList();
   }
@@ -39,12 +37,11 @@ public record ComposeStacks(SwarmView view) {
     return members().filter(it -> it.getKey().equals(stack)).map(Map.Entry::getValue).toList();
   }
 
-  /** Whether a stack has this name. */
   public boolean has(String stack) {
     return members().anyMatch(it -> it.getKey().equals(stack));
   }
 
-  /** Returns a stack with a service that mounts the local volume of this name. */
+  /** Returns the name of a stack in which a service mounts the given local volume. */
   public Optional<String> mounting(String volume) {
     return members()
         .filter(
@@ -59,8 +56,9 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /**
-   * Returns the labels by which Compose would know a task's container as its own; empty outside of
-   * a stack. No file has this hash, so {@code docker compose up} never takes a task for up to date.
+   * Returns the labels by which Compose recognizes a task's container as its own; empty outside of
+   * a stack. The config hash matches no file, so {@code docker compose up} never considers a task
+   * up to date.
    */
   public Optional<Map<String, String>> labels(Task task) {
     Map<String, String> ofService = ReadableViews.labels(view, task);
@@ -82,10 +80,7 @@ public record ComposeStacks(SwarmView view) {
                     ""));
   }
 
-  /**
-   * Returns the name under which Compose shows a task. That of a global service is {@code
-   * SERVICE.HOSTNAME}, as Compose's name would be the same on all nodes.
-   */
+  /** Returns the name that Compose shows; {@code SERVICE.HOSTNAME} if global, to be unique. */
   public String shownName(Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> isGlobal(task))
@@ -105,7 +100,7 @@ public record ComposeStacks(SwarmView view) {
             task.serviceName(), ReadableViews.labels(view, task), task.spec(), task.slot());
   }
 
-  /** Returns the tasks whose container Compose would give this name, also those that have ended. */
+  /** Returns the tasks, including ended ones, whose container has this name in Compose. */
   public List<TaskId> tasksNamed(String name) {
     return members()
         .flatMap(each -> view.tasksOf(each.getValue()).stream())
@@ -118,7 +113,7 @@ public record ComposeStacks(SwarmView view) {
         .toList();
   }
 
-  /** Whether several services have a container of this name, as two stacks of one file may. */
+  /** Whether several services have a container of this name, as two stacks from one file may. */
   public boolean isShared(String name) {
     return tasksNamed(name).stream()
             .flatMap(id -> view.task(id).stream())
@@ -129,9 +124,10 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /**
-   * Returns the service that has taken the place of a container of Compose, for as long as that
-   * service exists. The view keeps only the latest deployments, and those name only the containers
-   * that they had to stop. So a container also counts if it is older than the service that was
+   * Returns the name of the existing service that has replaced a Compose container.
+   *
+   * <p>The view keeps only the latest deployments, and they list only the containers that they had
+   * to stop. So a container also counts as replaced if it is older than the service that was
    * deployed from its Compose file.
    */
   public Optional<String> successorOf(HostContainer old) {
@@ -153,7 +149,7 @@ public record ComposeStacks(SwarmView view) {
                     .findFirst());
   }
 
-  /** Whether the task's slot is its node. The first slot of a replicated job is 0 as well. */
+  /** Whether the task's service is global. Slot 0 does not tell, as replicated jobs use it too. */
   public boolean isGlobal(Task task) {
     return view.service(task.serviceId()).filter(it -> it.value().spec().isGlobal()).isPresent();
   }

@@ -38,19 +38,19 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Where the slots of services have their local volumes. Services are known by name, and outlive
- * their removal here as their volumes do: a stack that is deployed again finds its data.
+ * Tracks which node holds each local volume of each service slot. That node is the volume's
+ * <i>home</i>, and a mount's <i>source</i> is the volume name as written in the spec.
+ *
+ * <p>Entries are keyed by service name and outlive the service, as its volumes do, so that a stack
+ * that is deployed again finds its data.
  */
 public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   static final DataHomes NONE = new DataHomes(HashTreePMap.empty());
-
-  /** How many removed services are remembered. */
   private static final int MOST_REMOVED = 500;
 
-  /** How many volumes that a slot no longer mounts are remembered, for rollbacks. */
+  /** How many homes of volumes that a slot no longer mounts are remembered, for rollbacks. */
   private static final int MOST_UNUSED = 8;
 
-  /** Returns what is known of the task's slot. */
   public SlotData of(Task task) {
     return of(task.serviceName()).getOrDefault(task.slot(), SlotData.NONE);
   }
@@ -60,7 +60,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return services.getOrDefault(service, HashTreePMap.<Long, SlotData>empty());
   }
 
-  /** Whether the task is on a node from which a rollback has called its slot back. */
+  /** Whether a rollback has restored the slot's home to a node other than the task's. */
   public boolean isCalledBack(Task task) {
     return task.nodeId() != null
         && of(task).homes().stream()
@@ -69,8 +69,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /**
-   * Returns the index of the event that has returned the task's slot to an older copy, until a task
-   * has run with that. Only such an event is both the slot's last move and the writer of its home.
+   * Returns the index of the event that switched the task's slot back to an older copy of its data,
+   * until a task has run with that copy. Only such an event's index is stored both in the slot's
+   * last move and as a home's {@code writer} (its last write).
    */
   public Optional<Long> returnOf(Task task) {
     SlotData data = of(task);
@@ -79,7 +80,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .filter(index -> data.homes().stream().anyMatch(home -> home.writer() == index));
   }
 
-  /** Brings the homes in the view after an event of a task or service up to date. */
+  /** Updates the homes in the view after a task or service event. */
   static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
     DataHomes homes = after.shared().homes();
     Optional<DataHomes> next =
@@ -112,6 +113,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .orElse(after);
   }
 
+  /** Applies the service's {@code io.skep.data.on} label, which names the homes explicitly. */
   private Optional<DataHomes> named(SwarmView view, LoggedEvent ofService) {
     return view.service(new ServiceId(ofService.id()))
         .map(Versioned::value)
@@ -126,7 +128,10 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .map(DataHomes::new);
   }
 
-  /** Also notes which slots have tasks, as the event may scale the service down. */
+  /**
+   * Applies a change to all slots of the event's service. Also records which slots have tasks,
+   * because the event may scale the service down.
+   */
   private Optional<DataHomes> inAllSlots(
       SwarmView view, LoggedEvent ofService, UnaryOperator<SlotData> change) {
     return view.service(new ServiceId(ofService.id()))
@@ -158,7 +163,10 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return new DataHomes(slots.isEmpty() ? services.minus(name) : services.plus(name, slots));
   }
 
-  /** Records a move, or forgets one after which the slot came back before it ran elsewhere. */
+  /**
+   * Records that the slot was assigned away from its data. Forgets an earlier such move if the slot
+   * is assigned to a node other than that move's target.
+   */
   private Optional<DataHomes> assigned(Task task, TaskEvent.TaskAssigned event, long index) {
     SlotData data = of(task);
     if (event.leftBehind() != null) {
@@ -179,13 +187,14 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /**
-   * A volume's first home is where a container starts with it. It changes only when a task runs
-   * elsewhere, so a slot that cannot start without its data still goes back to them.
+   * Updates the homes after a task status report. A volume's first home is the node where a
+   * container first starts with it. The home changes only once a task is running elsewhere, so a
+   * slot that cannot start without its data still returns to them.
    */
   private Optional<DataHomes> reported(SwarmView view, Versioned<Task> entry, TaskStatus status) {
     Task task = entry.value();
     ContainerStatus container = status.containerStatus();
-    // A task that starts after its service was removed serves nobody, and so moves no home.
+    // A task that starts after its service was removed serves nobody, so it changes no home.
     boolean runs =
         status.state() == TaskState.RUNNING
             && (view.service(OneOff.owner(task.serviceId())).isPresent()
@@ -236,14 +245,14 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .toList();
   }
 
-  /** Whether the task is a replica or of a replicated job; a global one never changes its node. */
+  /** Whether the task can set a home. Tasks of global services cannot, as they never move. */
   private static boolean mayMove(SwarmView view, Task task) {
     if (OneOff.is(task.serviceId())
         && view.shared()
             .homes()
             .of(OneOff.ownerName(task.serviceName()))
             .containsKey(task.slot())) {
-      return false; // A one-off task can only give a slot its first home.
+      return false; // A one-off task (skep run) can only give a slot its first home.
     }
     return task.slot() > 0
         || view.service(OneOff.owner(task.serviceId()))
@@ -252,7 +261,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             .isPresent();
   }
 
-  /** Whether a task with this status has a container that runs, and so may write. */
+  /** Whether a task with this status has a running container, which may write to its volumes. */
   static boolean hasStarted(TaskStatus status) {
     ContainerStatus container = status.containerStatus();
     return status.state() == TaskState.RUNNING
@@ -270,7 +279,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         entry.createdIndex());
   }
 
-  /** Returns the name that a task's volume has on its node. */
+  /** Returns the name of a task's volume on a node: the source with its template expanded. */
   static String expanded(String source, Task task, NodeId id, Node node) {
     Optional<Platform> platform =
         Optional.ofNullable(node.description()).map(NodeDescription::platform);
@@ -289,11 +298,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     try {
       return Template.expand(source, context.dot());
     } catch (TemplateException e) {
-      return source; // The task is rejected, and a fold must not fail.
+      return source; // The task will be rejected, and applying an event must not fail.
     }
   }
 
-  /** Returns these homes without those that a slot has for some sources. */
+  /** Returns a copy without the slot's homes for the matching sources. */
   DataHomes without(String service, long slot, Predicate<String> sources) {
     SlotData data = of(service).getOrDefault(slot, SlotData.NONE);
     List<SlotData.Home> left =
@@ -302,9 +311,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /**
-   * Returns these homes after the event with this index has called a slot back to a host.
+   * Returns a copy in which a slot has switched back to a volume on the given host.
    *
-   * @param followsMove whether a move that the swarm has forgotten took the data to that host
+   * @param index the event that switched the slot
+   * @param followsMove whether a volume move that is missing from the log, as after a restore, took
+   *     the data to that host
    */
   DataHomes returned(SlotUse user, String volume, DataHost host, long index, boolean followsMove) {
     SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
@@ -332,7 +343,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         new SlotData(homes, new SlotData.Move(index, host.id(), List.of()), data.used()));
   }
 
-  /** Drops the removed services that wrote longest ago. */
+  /** Forgets the removed services that exceed the limit, least recently written first. */
   private DataHomes bounded(SwarmView view) {
     if (services.size() <= MOST_REMOVED) {
       return this;

@@ -22,10 +22,11 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The deployments that are under way, and the latest that have ended.
+ * The stack deployments that are in progress, and the most recent ones that have ended.
  *
- * @param underWay for each of those, what it has done to services. That follows from the causes of
- *     their events, so no failover can come between a change and the note that it was made.
+ * @param underWay the changes that each deployment in progress has made to services. They are
+ *     derived from the cause stored in each service event, so a failover cannot separate a change
+ *     from its record.
  */
 public record Deployments(
     PMap<DeploymentId, Versioned<Deployment>> all,
@@ -36,11 +37,11 @@ public record Deployments(
   private static final int KEPT = 1_000;
 
   /**
-   * A change of a service.
+   * A change that a deployment has made to a service.
    *
-   * @param revision the one that it has made; 0 for a removal
-   * @param rolledBack why somebody else has rolled the service back since; null if nobody has. The
-   *     next scaling would clear that from the service's own status.
+   * @param revision the resulting revision of the service; 0 for a removal
+   * @param rolledBack why someone else has since rolled the service back; null if nobody has.
+   *     Stored here because the next scaling would clear it from the service's own status.
    */
   public record Applied(long revision, Instant time, @Nullable String rolledBack) {}
 
@@ -48,14 +49,14 @@ public record Deployments(
     return Optional.ofNullable(all.get(id)).map(Versioned::value);
   }
 
-  /** Returns the deployment that a stack has under way. */
+  /** Returns the stack's deployment in progress, if any. */
   public Optional<DeploymentId> underWay(String stack) {
     return underWay.keySet().stream()
         .filter(id -> get(id).orElseThrow().spec().stack().equals(stack))
         .findFirst();
   }
 
-  /** Returns the ids of those that are wanted, the newest first. */
+  /** Returns the IDs of the matching deployments, newest first. */
   public List<DeploymentId> newest(Predicate<Deployment> wanted) {
     return all.entrySet().stream()
         .filter(each -> wanted.test(each.getValue().value()))
@@ -64,12 +65,11 @@ public record Deployments(
         .toList();
   }
 
-  /** Returns what a deployment under way has done to a service, on the way there or back. */
+  /** Returns the change that a deployment in progress, or its rollback, has made to a service. */
   public Optional<Applied> applied(DeploymentCause cause, ServiceId service) {
     return Optional.ofNullable(underWay.get(cause.id())).map(done -> done.get(key(cause, service)));
   }
 
-  /** Whether one of them has failed because of this service. */
   public boolean blames(ServiceId service) {
     return all.values().stream()
         .flatMap(each -> Stream.ofNullable(each.value().failure()))
@@ -80,7 +80,6 @@ public record Deployments(
     return (cause.back() ? "-" : "+") + service;
   }
 
-  /** Applies an event of a deployment. */
   Deployments with(LoggedEvent logged, DeploymentEvent event) {
     DeploymentId id = new DeploymentId(logged.id());
     Versioned<Deployment> before = all.get(id);
@@ -100,7 +99,10 @@ public record Deployments(
         : new Deployments(next, underWay);
   }
 
-  /** Stops and restarts must not push out the deployment that has the stack's order. */
+  /**
+   * Whether two deployments count against the same history limit. Stops and restarts are counted
+   * separately, so that they cannot evict the deployment that defines the stack's start order.
+   */
   private static boolean countTogether(DeploymentSpec one, DeploymentSpec other) {
     return one.stack().equals(other.stack())
         && (one.operation() == null) == (other.operation() == null);
@@ -114,7 +116,7 @@ public record Deployments(
     return new Deployments(all.minusAll(ids), underWay.minusAll(ids));
   }
 
-  /** Drops those whose events the retention removes. */
+  /** Drops the ended deployments whose events history retention removes, up to this index. */
   Deployments after(long horizon) {
     return without(
         all.entrySet().stream()
@@ -124,7 +126,7 @@ public record Deployments(
             .toList());
   }
 
-  /** Notes the event of a service, which the view has, if it concerns a deployment. */
+  /** Records a service event, already applied to the view, if it affects a deployment. */
   static SwarmView follow(SwarmView view, LoggedEvent logged) {
     Deployments known = view.shared().deployments();
     Meta meta = logged.recorded().meta();
@@ -161,7 +163,7 @@ public record Deployments(
     return new Deployments(all, next);
   }
 
-  /** Returns the view after an event that has led to these. */
+  /** Returns the view with these deployments, at the index of the event. */
   SwarmView in(SwarmView view, LoggedEvent logged) {
     return view.withShared(logged.index(), view.shared().withDeployments(this));
   }

@@ -15,15 +15,15 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 
 /**
- * Takes the parts out of a view that do not follow from the events of its objects alone, and puts
- * them into another one.
+ * Converts between a view and a {@link DerivedState}: the parts of the view that cannot be
+ * recomputed from the events of the existing objects alone. These are restart histories, address
+ * allocations and the locations of local volumes, which must survive when old events are removed.
  */
 public final class DerivedStates {
   private static final long NANOS = 1_000_000_000;
 
   private DerivedStates() {}
 
-  /** Returns these parts of the view. */
   public static DerivedState of(SwarmView view) {
     List<DerivedState.Restarts> restarts = new ArrayList<>();
     for (PMap<Slot, RestartHistory> slots : view.restarts().values()) {
@@ -80,7 +80,7 @@ public final class DerivedStates {
         subnet.pool(), subnet.cursor(), subnet.used().stream().sorted().toList(), released);
   }
 
-  /** Returns the view with these parts in place of its own. */
+  /** Returns the view with its derived parts replaced by the stored ones. */
   static SwarmView in(SwarmView before, DerivedState derived) {
     SwarmView view = ClockShift.to(before, derived.clockOffset());
     PMap<ServiceId, PMap<Slot, RestartHistory>> restarts = HashTreePMap.empty();
@@ -123,7 +123,7 @@ public final class DerivedStates {
             .withLocalVolumes(records(view, derived)));
   }
 
-  /** An earlier release has stored no records, so its homes stand in for those that are gone. */
+  /** Older releases stored no volume records, so missing ones are rebuilt from the locations. */
   private static VolumeRecords records(SwarmView view, DerivedState derived) {
     List<VolumeRecord> recorded = derived.volumes();
     if (recorded == null) {
@@ -136,7 +136,7 @@ public final class DerivedStates {
     return records;
   }
 
-  /** Without recorded homes, those stay that follow from the remaining tasks. */
+  /** Returns the stored volume locations; if none were stored, those that the view has computed. */
   private static DataHomes homes(SwarmView view, DerivedState derived) {
     List<DerivedState.Homes> recorded = derived.homes();
     if (recorded == null) {

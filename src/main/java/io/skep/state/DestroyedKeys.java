@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Says which events destroy the keys of secrets, configs and webhooks. */
+/** Determines which events destroy the encryption keys of secrets, configs and webhooks. */
 public final class DestroyedKeys {
   private static final Set<EntityKind> KINDS =
       EnumSet.of(
@@ -18,15 +18,14 @@ public final class DestroyedKeys {
 
   private DestroyedKeys() {}
 
-  /** Whether an event of this entity can destroy a key. */
   public static boolean concerns(String persistenceId) {
     return KINDS.contains(EntityKind.of(persistenceId));
   }
 
   /**
-   * Returns the persistence ids of the objects whose keys must be gone after an event. A manager
-   * may have been down when one was removed, and the retention may have emptied or archived that
-   * event since.
+   * Returns the persistence IDs of the objects whose keys must be gone after an event. Emptied and
+   * archived events count too, because a manager may have been down when an object was removed, and
+   * history retention may have emptied or archived the removal event since.
    */
   public static Stream<String> after(LoggedEvent logged) {
     Stream<String> own = Stream.of(logged.persistenceId());

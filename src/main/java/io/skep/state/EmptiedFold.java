@@ -21,12 +21,12 @@ import java.util.List;
 import org.pcollections.PMap;
 
 /**
- * Applies events whose content the retention has removed. Their objects no longer exist at the
- * horizon, so the view is exact there if it drops them. That also holds if it started from a view
- * in which they still were.
+ * Applies <i>emptied</i> events, whose content history retention has removed. Their objects no
+ * longer exist at the horizon (the point from which the history is complete), so dropping those
+ * objects makes the view exact there, even if it started from a view that still had them.
  *
- * <p>An update says nothing about whether its service is gone. It is either followed by the removal
- * of the service, or it is an old run or scaling, which the next one replaces entirely.
+ * <p>An emptied service update does not drop its service. Either the service's removal follows, or
+ * the update was an old job run or scaling that the next update replaces entirely.
  */
 final class EmptiedFold {
   private static final String UPDATE = "service-updated";
@@ -34,8 +34,8 @@ final class EmptiedFold {
   private EmptiedFold() {}
 
   /**
-   * Whether an event has its content although earlier ones of its object have lost theirs, as when
-   * it was put back from an older copy. It then counts as emptied too.
+   * Whether an event still has its content although earlier events of its object were emptied, as
+   * when it was restored from an older copy of the log. Such an event is treated as emptied too.
    */
   static boolean isLeftOver(SwarmView view, LoggedEvent logged) {
     if (!view.horizon().isAhead()) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates the networks and ports in the spec of a service. */
+/** Queries on the networks and published ports in a service spec. */
 public final class Endpoints {
   private static final long LAST_PORT = 65_535;
 
@@ -40,32 +40,26 @@ public final class Endpoints {
     return !PublishMode.HOST.is(port.publishMode());
   }
 
-  /** Whether the swarm must assign the published port. */
+  /** Whether the spec leaves the published port number for the swarm to assign. */
   public static boolean isOpen(PortConfig port) {
     return PortAllocations.isOpen(port);
   }
 
-  /** Whether the published port is in the range from which the swarm assigns ports. */
   public static boolean mayBePicked(PortConfig port) {
     return PortAllocations.mayPick(port.publishedPort());
   }
 
-  /** Returns the ports that the spec publishes. */
   public static List<PortConfig> ports(ServiceSpec spec) {
     EndpointSpec endpoint = spec.endpointSpec();
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
     return ports == null ? List.of() : ports;
   }
 
-  /**
-   * Whether all port numbers are valid. Swarm allocates no addresses to a service with an invalid
-   * one.
-   */
+  /** Whether all published ports are valid. Docker Swarm allocates no addresses otherwise. */
   public static boolean canBeReached(ServiceSpec spec) {
     return ports(spec).stream().allMatch(port -> port.publishedPort() <= LAST_PORT);
   }
 
-  /** Whether the service publishes no ports and is in no network. */
   public static boolean needsNothing(ServiceSpec spec) {
     return ports(spec).isEmpty() && networks(spec).isEmpty();
   }

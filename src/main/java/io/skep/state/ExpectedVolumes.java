@@ -25,9 +25,19 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePSet;
 
-/** Turns the records of local volumes into what their nodes are told. */
+/**
+ * Builds the {@link ExpectedVolume}s that the leader sends to a node, from the swarm's records of
+ * local volumes. They tell the node which volumes should exist, which ones a prune must spare, and
+ * who may write to them.
+ *
+ * <p>A volume's <i>user</i> is a service slot that has mounted it. The slot's <i>current copy</i>
+ * is the volume on the node where the slot belongs; those on other nodes are old copies.
+ */
 public record ExpectedVolumes(LocalData data) {
-  /** Returns the volumes that a task may mount on its node. A new one has only one writer too. */
+  /**
+   * Returns the volumes that a task may mount on its node. Includes volumes that have no record
+   * yet, because the single-writer rule applies to them too.
+   */
   public List<ExpectedVolume> of(Task task, NodeId node) {
     Stream<String> used =
         data
@@ -62,7 +72,7 @@ public record ExpectedVolumes(LocalData data) {
     return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
   }
 
-  /** The task of a removed service still needs its volume, lest it fill an empty one. */
+  /** A task of a removed service still needs its volume, or it could fill an empty one. */
   private ExpectedVolume ofTask(ExpectedVolume volume, Task task) {
     ContainerSpec container = task.spec().containerSpec();
     return container == null || data.view().service(OneOff.owner(task.serviceId())).isPresent()
@@ -73,9 +83,9 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   /**
-   * Returns what a node is told of its records, and of the volumes that moves claim.
+   * Returns a node's recorded volumes, and those that volume moves are about to change on it.
    *
-   * @param unrecorded the node's part of {@link #unrecorded}
+   * @param unrecorded the node's entry in {@link #unrecorded}
    */
   public List<ExpectedVolume> on(
       NodeId node, List<VolumeRecord> records, List<ExpectedVolume> unrecorded) {
@@ -93,7 +103,10 @@ public record ExpectedVolumes(LocalData data) {
         .toList();
   }
 
-  /** The record of a volume that has moved away does not say which services have gone with it. */
+  /**
+   * Merges two entries for one volume. The unrecorded entry wins if the volume has moved away,
+   * because the record does not say which services moved with it.
+   */
   private static ExpectedVolume merged(ExpectedVolume recorded, ExpectedVolume more) {
     if (more.spared()) {
       return recorded.sparing();
@@ -117,14 +130,15 @@ public record ExpectedVolumes(LocalData data) {
         needing.stream().flatMap(ExpectedVolumes::service).toList(),
         claimed || record.users().stream().anyMatch(user -> isSpared(record, user)),
         claimed,
-        // The files of a job are often its output, which somebody collects between its runs.
+        // Deleting a job's files is no loss: they are often output that is collected between runs.
         never && needing.stream().noneMatch(ServiceSpec::runsToCompletion),
         sharing(specs(data.currentUsers(record))));
   }
 
   /**
-   * Returns what a node's socket expects of a volume whose current copy is on another node, so that
-   * a script does not take an empty namesake for it; empty if no service needs that copy.
+   * Returns the entry for a node that does not have the current copy of a volume, so that a script
+   * there does not mistake an empty volume of the same name for it. Returns empty if no service
+   * needs the copy.
    */
   public Optional<ExpectedVolume> elsewhere(VolumeRecord record) {
     List<ExpectedVolume.Service> services =
@@ -145,10 +159,7 @@ public record ExpectedVolumes(LocalData data) {
         .filter(_ -> !services.isEmpty() && record.state() == CopyState.FILLED);
   }
 
-  /**
-   * Returns the volumes without a record that each node is told of, as a prune or a script may meet
-   * them.
-   */
+  /** Returns, by node, the volumes without a record there that a prune or a script may affect. */
   public Map<NodeId, List<ExpectedVolume>> unrecorded() {
     Map<NodeId, List<ExpectedVolume>> all = new HashMap<>();
     data.awaited()
@@ -181,8 +192,9 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   /**
-   * A prune spares a current copy that the service or its rollback mounts. It spares an old copy of
-   * a slot that has lost data, or whose current copy is not known to have files.
+   * Whether a prune must spare the volume for this user. A current copy is spared if the service's
+   * current or previous spec mounts it. An old copy is spared if the slot has lost data, or if its
+   * current copy is not known to have files.
    */
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the services at which the latest deployment of their stack has failed. */
+/** Finds the services that caused the latest deployment of their stack to fail. */
 public final class FailedDeployments {
   private FailedDeployments() {}
 
-  /** Leaves out the services that have changed since that deployment ended. */
+  /** Returns each such service's deployment, unless the service has changed since it ended. */
   public static Map<ServiceId, DeploymentId> byService(SwarmView view) {
     Deployments all = view.shared().deployments();
     Set<String> stacks = new HashSet<>();

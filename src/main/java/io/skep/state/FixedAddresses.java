@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses that every task of a service gets. Each is an auxiliary address of its network, so
- * nothing else is given it, not even between two tasks.
+ * Static IP addresses, which every task of a service gets. Each is an auxiliary address of its
+ * network, so it is never allocated to anything else, not even between two tasks.
  */
 public final class FixedAddresses {
   private FixedAddresses() {}
 
-  /** Returns the addresses that a task asks for. */
   public static List<String> asked(@Nullable TaskSpec task) {
     String value = ContainerOption.of(task).get(ContainerOption.IP);
     return value == null ? List.of() : List.of(value.split(",", -1));
@@ -33,7 +32,7 @@ public final class FixedAddresses {
         .map(cidr -> new AllocatedAddress(network, cidr));
   }
 
-  /** Goes by the spec, as the networks of a plan may have no allocation. */
+  /** Reads the subnets from the spec, because a dry run's networks may have no allocation. */
   private static Stream<Subnet> subnets(SharedObjects shared, NetworkId id) {
     return Optional.ofNullable(shared.networks().get(id)).stream()
         .map(network -> network.value().spec())
@@ -43,7 +42,6 @@ public final class FixedAddresses {
         .flatMap(pool -> Subnet.of(pool).stream());
   }
 
-  /** Returns those that a service has in its networks. */
   public static List<AllocatedAddress> of(SharedObjects shared, ServiceSpec spec) {
     return Endpoints.networks(spec).stream()
         .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), shared)))

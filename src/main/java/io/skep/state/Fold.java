@@ -43,8 +43,8 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * Applies events to the view. Uses the deciders of the entities, so that view and entities always
- * agree.
+ * Computes the next view from a view and an event. Uses the entities' own deciders (their state
+ * machines), so that the view and the entities always agree.
  */
 final class Fold {
   private static final ClusterDecider CLUSTER = new ClusterDecider();
@@ -62,7 +62,7 @@ final class Fold {
     };
   }
 
-  /** Among the archived events, a view has only the objects that were kept. */
+  /** Marks the view as incomplete: within the archived range it has only the retained objects. */
   private static SwarmView incomplete(SwarmView view, LoggedEvent logged) {
     return view.withHorizon(logged.index(), view.horizon().ahead(true));
   }
@@ -153,7 +153,10 @@ final class Fold {
             v.removedNodes());
   }
 
-  /** A leader before 0.5.0 applies its own defaults, whatever the swarm's format is. */
+  /**
+   * Records in the swarm which release's defaults the leader applies. A leader older than 0.5.0
+   * applies its own defaults, whatever the swarm's format is.
+   */
   private static SwarmView lastLeader(SwarmView v, LoggedEvent logged) {
     Versioned<Cluster> cluster = v.cluster();
     Node node = valueOf(v.nodes().get(new NodeId(logged.id())));
@@ -172,7 +175,7 @@ final class Fold {
         : v.withCluster(cluster.shifted(next, 0)).at(logged.index());
   }
 
-  /** Gives a new node a number, and takes back that of a removed one. */
+  /** Gives a new node its routing mesh number; releases a removed node's number and addresses. */
   private static SwarmView numbered(SwarmView v, LoggedEvent logged) {
     NodeId id = new NodeId(logged.id());
     NodeNumbers numbers = v.shared().nodeNumbers();
@@ -211,7 +214,7 @@ final class Fold {
         v.removals());
   }
 
-  /** Updates the addresses of the service to those in the event, or to its present spec. */
+  /** Sets the service's addresses to those in the event, or derives them from its current spec. */
   private static SwarmView addressed(SwarmView v, LoggedEvent logged) {
     ServiceId id = new ServiceId(logged.id());
     Instant now = logged.recorded().meta().time();
@@ -221,7 +224,7 @@ final class Fold {
         decided == null
             ? before.with(id, valueOf(v.services().get(id)), v.shared(), now)
             : before.with(id, decided, now);
-    // A task may have a virtual IP as its own address, and then outlasts it.
+    // A task may use a virtual IP as its own address, which then stays allocated for the task.
     List<AllocatedAddress> ofTasks =
         before.of(id).stream()
             .flatMap(had -> had.virtualIps().stream())
@@ -232,11 +235,12 @@ final class Fold {
     return v.withShared(logged.index(), v.shared().withAddresses(next));
   }
 
+  /** Remembers the event that removed a service or node, if that still has tasks to stop. */
   private static PMap<String, Long> removals(SwarmView v, LoggedEvent logged, boolean hasTasks) {
     return hasTasks ? v.removals().plus(logged.persistenceId(), logged.index()) : v.removals();
   }
 
-  /** Updates the addresses of the task to those that it holds after the event. */
+  /** Updates the allocations to the addresses that the task holds after the event. */
   private static SwarmView addressed(SwarmView before, SwarmView after, LoggedEvent logged) {
     TaskId id = new TaskId(logged.id());
     Task old = valueOf(before.tasks().get(id));
@@ -288,7 +292,7 @@ final class Fold {
         gone ? settled(v.removals(), after, byService, byNode) : v.removals());
   }
 
-  /** Returns an equal event that uses the objects of its service, so that tasks have no copies. */
+  /** Returns an equal event that shares its service's objects, so that tasks hold no copies. */
   private static TaskEvent sharing(SwarmView v, TaskEvent.TaskCreated e) {
     Service service = valueOf(v.services().get(e.serviceId()));
     return service == null
@@ -311,7 +315,7 @@ final class Fold {
     return shared != null && shared.equals(own) ? shared : own;
   }
 
-  /** Drops the removals of a service and a node that have no tasks left. */
+  /** Drops the removal entries of a removed task's service and node if they have no tasks left. */
   private static PMap<String, Long> settled(
       PMap<String, Long> removals,
       Task gone,
@@ -327,9 +331,7 @@ final class Fold {
         : left.minus(EntityKind.NODE.persistenceId(node.value()));
   }
 
-  /**
-   * Counts a restart. Ignores tasks of a removed service, as their history would never be deleted.
-   */
+  /** Counts a restart. Skips removed services, because their history would never be deleted. */
   private static PMap<ServiceId, PMap<Slot, RestartHistory>> restarts(
       SwarmView v, TaskEvent.TaskCreated created, Meta meta) {
     ServiceId service = created.serviceId();
@@ -349,10 +351,7 @@ final class Fold {
     return v.restarts().plus(service, slots.plus(slot, after));
   }
 
-  /**
-   * Whether the replacement of this task counts as a restart attempt. It does not if the task was
-   * interrupted or lost its node.
-   */
+  /** Whether replacing a task is a restart attempt: not if it was interrupted or lost its node. */
   private static boolean isAttempt(SwarmView v, @Nullable TaskId replaced) {
     Versioned<Task> before = replaced == null ? null : v.tasks().get(replaced);
     return replaced != null && (before == null || before.value().countsAsAttempt());

@@ -7,24 +7,25 @@ import io.skep.entity.retention.StateRecorded;
 import java.time.Instant;
 
 /**
- * From which event on the history is complete.
+ * The point in the event log from which the history is complete. History retention has archived
+ * earlier events, or removed their content.
  *
- * @param index earlier states of the swarm cannot be restored any more; 0 if all can
+ * @param index the event before which the swarm's state can no longer be restored; 0 if none
  * @param time when that event was written
  * @param events how many events have lost their content
- * @param isAhead whether the view with this record lacks objects, as it was computed from such
- *     events, and is from before the horizon
- * @param archived the last event that is in the archive; 0 if none is
+ * @param isAhead whether the horizon is still ahead of the view that has this record, so that the
+ *     view was computed from incomplete events and may lack objects
+ * @param archived the index of the last archived event; 0 if there is none
  */
 public record Horizon(long index, Instant time, long events, boolean isAhead, long archived) {
-  /** The whole history is there. */
+  /** The history is complete from the first event. */
   public static final Horizon NONE = new Horizon(0, Instant.EPOCH, 0, false, 0);
 
   Horizon ahead(boolean next) {
     return next == isAhead ? this : new Horizon(index, time, events, next, archived);
   }
 
-  /** Returns the horizon after an event of the retention. */
+  /** Returns the horizon after an event of history retention. */
   Horizon after(HistoryEvent event) {
     return switch (event) {
       case HistoryRemoved it -> new Horizon(it.index(), it.time(), it.events(), false, archived);
@@ -35,7 +36,7 @@ public record Horizon(long index, Instant time, long events, boolean isAhead, lo
     };
   }
 
-  /** Whether it is where the archive ends, and not where content was removed. */
+  /** Whether the horizon is the end of the archive, rather than of the removed content. */
   public boolean isOfArchive() {
     return archived > 0 && archived == index;
   }

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Answers which anonymous volumes the slots of a service keep, from the records. */
+/** Queries on the anonymous volumes that service slots keep from one task to the next. */
 public record KeptVolumes(LocalData data) {
   /** Returns the names of the anonymous volumes that a slot keeps. */
   public List<String> anonymous(String service, long slot) {
@@ -28,15 +28,16 @@ public record KeptVolumes(LocalData data) {
         .toList();
   }
 
-  /** Returns the anonymous volumes with files that the slots of a service keep. */
+  /** Returns the non-empty anonymous volumes that the slots of a service keep. */
   public List<VolumeRecord> keptFiles(String service) {
     return data.filledFor(service, (_, user) -> user.source().equals(AnonymousVolumes.SOURCE))
         .toList();
   }
 
   /**
-   * Returns the labels of a task's service, with the anonymous volumes that an earlier service of
-   * its name and stack has adopted. The files that are deployed again do not name those.
+   * Returns the task's service labels, extended by the anonymous volumes that an earlier service
+   * with the same name and stack adopted from existing containers. Stack files that are deployed
+   * again do not list those volumes.
    */
   public Map<String, String> withAdopted(Task task) {
     Map<String, String> labels = new TreeMap<>(task.serviceLabels());
@@ -62,9 +63,9 @@ public record KeptVolumes(LocalData data) {
   }
 
   /**
-   * Returns the anonymous volumes that are kept under the name of a spec's service and stack, each
-   * with the labels of its owner. One that is known only from a home has a part of its name, and no
-   * labels.
+   * Returns the anonymous volumes that a service with this spec's name and stack would inherit,
+   * each with the labels of the service that used it last. A volume that has no record, only a
+   * known node, is returned as the pattern {@code SERVICE.SLOT.*} without labels.
    */
   public Map<String, Map<String, String>> inherited(ServiceSpec spec) {
     String service = String.valueOf(spec.name());

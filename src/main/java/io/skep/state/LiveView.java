@@ -14,25 +14,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
 /**
- * The current view of this manager, which follows the log. One thread feeds it; reading is
- * thread-safe.
+ * This manager's current view of the swarm, updated as events are committed to the log. One thread
+ * feeds it; reading is thread-safe.
  *
  * <p>Listeners are called on the feeding thread, in order. The futures of {@link #reached} complete
- * on other threads, so that their callbacks do not delay the log.
+ * on other threads by default, so that their callbacks do not delay the log.
  */
 public final class LiveView {
-  /** The least distance between two snapshots, in events; applying that many takes some 20 ms. */
+  /** The minimum number of events between snapshots; applying that many takes about 20 ms. */
   private static final long MILESTONE = 1_000;
 
   private static final int MILESTONES = 64;
 
-  /** The maximum number of tasks in all snapshots: some 100 MB if they have nothing in common. */
+  /** The limit on tasks in all snapshots together: about 100 MB if they share nothing. */
   private static final long TASKS = 100_000;
 
   /** On which thread a future of {@link #reached} completes. */
   public enum Waking {
     IN_A_POOL,
-    /** On the feeding thread, which saves a hand-over. What depends on it must not block. */
+    /** On the feeding thread, which saves a thread switch. Callbacks must not block. */
     AT_ONCE
   }
 
@@ -46,12 +46,12 @@ public final class LiveView {
   private volatile SwarmView current;
   private boolean ended;
 
-  /** Creates a view before the first event, without an archive. */
+  /** Creates an empty view that stores no checkpoints. */
   public LiveView() {
     this(ViewArchive.NONE);
   }
 
-  /** Creates a view that starts with the newest one of the archive. May read from disk. */
+  /** Starts from the newest stored view. May read from disk. */
   public LiveView(ViewArchive archive) {
     this.current = archive.newest();
     this.managers = new ManagerNodes(current);
@@ -63,36 +63,33 @@ public final class LiveView {
     return managers.all();
   }
 
-  /** Returns the latest view. */
   public SwarmView current() {
     return current;
   }
 
-  /**
-   * Returns the newest available view without events after this index or this time. If there is
-   * none, returns the empty view, to which the whole log must be applied.
-   */
+  /** Returns the newest snapshot with no event after this index or time, else the empty view. */
   public SwarmView before(long index, Instant time) {
     return past.before(index, time);
   }
 
   /**
-   * Returns the view right after the event with this index, restored from the nearest earlier one.
-   * May read from disk. The last few are kept, as clients often ask several questions about one
-   * moment.
+   * Returns the view right after the event with this index, by replaying events onto the nearest
+   * earlier snapshot. May read from disk. The last few results are cached, because clients often
+   * send several queries about one moment.
    *
-   * @param index from 0, at most that of the current view
-   * @param history returns some of the events after an index, in order; none if there are no more
+   * @param index from 0 to the index of the current view
+   * @param history returns the next batch of events after an index; empty if there are no more
    */
   public SwarmView at(long index, LongFunction<List<LoggedEvent>> history) {
     return at(index, SwarmView.empty(), history);
   }
 
   /**
-   * The same, starting from a view that the caller has unless a later one is kept. Views from
-   * before the horizon are never kept, so each would be restored from the first event on.
+   * Like {@link #at(long, LongFunction)}, but starts from the caller's view unless a later one is
+   * cached. Incomplete views from before the {@link Horizon} are never cached, so each would
+   * otherwise be replayed from the first event.
    *
-   * @param known a view up to the index
+   * @param known a view at or before the index
    */
   public SwarmView at(long index, SwarmView known, LongFunction<List<LoggedEvent>> history) {
     SwarmView kept = past.before(index);
@@ -145,15 +142,15 @@ public final class LiveView {
   }
 
   /**
-   * Returns a future view that contains the event with this index; completed at once if there is
-   * one. Listeners may or may not have been called by then. Fails with {@link
-   * CancellationException} if {@link #end} is called before.
+   * Returns a future of a view that contains the event with this index; already completed if the
+   * current view does. Listeners may or may not have been called by then. Fails with {@link
+   * CancellationException} if {@link #end} is called first.
    */
   public CompletionStage<SwarmView> reached(long index) {
     return reached(index, Waking.IN_A_POOL);
   }
 
-  /** The same with a choice of the thread. */
+  /** Like {@link #reached(long)}, with a choice of the thread that completes the future. */
   public CompletionStage<SwarmView> reached(long index, Waking waking) {
     SwarmView seen = current;
     if (seen.index() >= index) {
@@ -172,11 +169,7 @@ public final class LiveView {
     }
   }
 
-  /**
-   * Adds a listener, which is called for all events after the returned view.
-   *
-   * @return the view that the listener starts from
-   */
+  /** Adds a listener and returns the current view. The listener gets all later events. */
   public synchronized SwarmView listen(ViewListener listener) {
     listeners.add(listener);
     return current;
@@ -187,7 +180,7 @@ public final class LiveView {
     listeners.remove(listener);
   }
 
-  /** Stops the view, as this node has left the swarm or stops. Pending futures fail. */
+  /** Closes the view when this node leaves the swarm or stops. Pending futures fail. */
   public void end() {
     List<Waiter> left;
     synchronized (this) {
@@ -198,7 +191,6 @@ public final class LiveView {
     left.forEach(waiter -> waiter.promise().completeExceptionally(noMore()));
   }
 
-  /** Whether {@link #end} was called. */
   public synchronized boolean hasEnded() {
     return ended;
   }

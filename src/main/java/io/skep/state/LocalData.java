@@ -28,9 +28,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
-/** Answers where the data of services are, and who needs a local volume, from the records. */
+/**
+ * Queries on the local volumes of services: where the data are, and which services need them.
+ *
+ * <p>A {@link VolumeRecord} describes one volume on one host, and its <i>users</i> are the service
+ * slots that have mounted it. A slot's <i>home</i> is the node that should have its data. The
+ * volume there is the slot's <i>current copy</i>; those on other nodes are <i>old copies</i>.
+ */
 public record LocalData(SwarmView view) {
-  /** Stands for the service of a user that is known only from a home. */
+  /** The service ID of a user that was reconstructed from a home, which has only the name. */
   public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
 
   public RecordUsers users() {
@@ -41,7 +47,7 @@ public record LocalData(SwarmView view) {
     return new KeptVolumes(this);
   }
 
-  /** Returns all records, by name and node. */
+  /** Returns all records, sorted by name and node. */
   public List<VolumeRecord> all() {
     return view.shared().localVolumes().all();
   }
@@ -58,7 +64,7 @@ public record LocalData(SwarmView view) {
         .toList();
   }
 
-  /** Returns the record of a volume on a node, also if an earlier node of that host has used it. */
+  /** Returns the record of a volume on a node, even if the host has rejoined with a new ID. */
   public Optional<VolumeRecord> find(NodeId node, String name) {
     PMap<NodeId, VolumeRecord> named = view.shared().localVolumes().named(name);
     if (named.containsKey(node) || view.node(node).isEmpty()) {
@@ -71,7 +77,7 @@ public record LocalData(SwarmView view) {
         .max(Comparator.comparingLong(VolumeRecord::version));
   }
 
-  /** Returns the present node of a host; the recorded one if it has not joined again. */
+  /** Returns the host's current node ID, which differs from the recorded one if it has rejoined. */
   public NodeId node(DataHost host) {
     return node(
         host.id(),
@@ -79,12 +85,12 @@ public record LocalData(SwarmView view) {
             other.hostname().equals(host.hostname()) && other.address().equals(host.address()));
   }
 
-  /** Returns the present node of a home. One from a label has only the name of its host. */
+  /** Returns the current node ID of a home. A home set by a label is matched by host name only. */
   public NodeId node(SlotData.Home home) {
     return node(home.node(), other -> home.isOn(other.hostname(), other.address()));
   }
 
-  /** Of the nodes of one host, one that is up counts; if all are down, the latest. */
+  /** Of the nodes of one host, prefers one that is not down, and then the newest. */
   private NodeId node(NodeId recorded, Predicate<DataHost> isSameHost) {
     if (view.node(recorded).filter(node -> !node.value().isDown()).isPresent()) {
       return recorded;
@@ -98,7 +104,7 @@ public record LocalData(SwarmView view) {
         .orElse(recorded);
   }
 
-  /** Returns the volumes on each node that {@code io.skep.data.on} names, and no task has used. */
+  /** Returns, by node, the volumes that {@code io.skep.data.on} declares and no task has used. */
   public Map<NodeId, Set<String>> awaited() {
     Map<NodeId, Set<String>> all = new HashMap<>();
     view.shared()
@@ -132,7 +138,6 @@ public record LocalData(SwarmView view) {
     return all;
   }
 
-  /** Returns a node of the swarm as a record names it. */
   public DataHost host(NodeId node) {
     return host(Moves.host(node, view.node(node).orElseThrow().value()));
   }
@@ -148,7 +153,7 @@ public record LocalData(SwarmView view) {
     return slot.of(List.of(user.source())).stream().findFirst();
   }
 
-  /** Returns the home for whose node the scheduler holds a task back. */
+  /** Returns the home for whose node the scheduler keeps a task pending. */
   public Optional<SlotData.Home> awaitedHome(Task task) {
     return view.shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
         .findFirst()
@@ -159,7 +164,7 @@ public record LocalData(SwarmView view) {
                         .startsWith("waiting for " + home.hostname() + " ("));
   }
 
-  /** Whether a volume is the copy that counts for one of its users. */
+  /** Whether the volume is this user's current copy. */
   public boolean isCurrent(VolumeRecord record, SlotUse user) {
     return record.original().isEmpty()
         && (user.slot() == SlotUse.GLOBAL
@@ -178,17 +183,17 @@ public record LocalData(SwarmView view) {
         && view.node(node(record.host())).isEmpty();
   }
 
-  /** Returns the users whose current copy a volume is. Their services may be removed. */
+  /** Returns the users for which the volume is the current copy. Their services may be removed. */
   public List<SlotUse> currentUsers(VolumeRecord record) {
     return record.users().stream().filter(user -> isCurrent(record, user)).toList();
   }
 
-  /** Returns the current users whose services would miss the volume, at 0 replicas too. */
+  /** Returns the current users whose services need the volume, even at 0 replicas. */
   public List<SlotUse> needing(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::wants).toList();
   }
 
-  /** Returns the volumes with files that a service needs, through a user that passes a test. */
+  /** Returns the non-empty volumes that a service needs for a user that matches the filter. */
   public Stream<VolumeRecord> filledFor(String service, BiPredicate<VolumeRecord, SlotUse> which) {
     return of(service).stream()
         .filter(record -> record.state() == CopyState.FILLED)
@@ -198,7 +203,7 @@ public record LocalData(SwarmView view) {
                     .anyMatch(user -> user.service().equals(service) && which.test(record, user)));
   }
 
-  /** Whether the user's service exists, still has the mount, and does not do without its data. */
+  /** Whether the user's service exists, still has the mount, and may not move freely without it. */
   public boolean wants(SlotUse user) {
     return service(user.service())
         .map(Service::spec)
@@ -216,7 +221,7 @@ public record LocalData(SwarmView view) {
         : LocalVolumes.withHomes(task).contains(user.source());
   }
 
-  /** Whether a user has lost data of this volume, and nobody has mended or accepted that. */
+  /** Whether a user has lost this volume's data, and the loss is neither repaired nor accepted. */
   public boolean hasOpenLoss(VolumeRecord record, SlotUse user) {
     return switch (user.loss()) {
       case NONE, ACCEPTED -> false;
@@ -225,10 +230,7 @@ public record LocalData(SwarmView view) {
     };
   }
 
-  /**
-   * Whether a slot has such a loss in any volume. Each of its old copies may then be the one to
-   * return to.
-   */
+  /** Whether a slot has an unresolved loss in any volume, so that any old copy may be needed. */
   public boolean hasOpenLoss(SlotUse slot) {
     return of(slot.service()).stream()
         .anyMatch(
@@ -237,7 +239,7 @@ public record LocalData(SwarmView view) {
                     .anyMatch(user -> user.sameAs(slot) && hasOpenLoss(record, user)));
   }
 
-  /** Returns the current copy of the user of an old copy; empty if its slot has none. */
+  /** Given an old copy, returns the user's current copy; empty if its slot has none. */
   public Optional<VolumeRecord> currentCopy(VolumeRecord old, SlotUse user) {
     Optional<NodeId> node =
         user.slot() == SlotUse.GLOBAL ? Optional.of(node(old.host())) : home(user).map(this::node);
@@ -249,7 +251,7 @@ public record LocalData(SwarmView view) {
     return node.flatMap(id -> find(id, name));
   }
 
-  /** Returns the policy of a user's service; the default one if that is removed. */
+  /** Returns the data policy of a user's service; the default if the service is removed. */
   public DataPolicy policy(SlotUse user) {
     return service(user.service())
         .map(

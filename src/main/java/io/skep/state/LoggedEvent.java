@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index counts all events of the swarm, from 1; Docker's {@code Version.Index}
  * @param persistenceId the entity as {@code kind|id}
- * @param derived for the event at the horizon of the history: the parts of the view right after it
- *     that do not follow from the events that are left; otherwise null
- * @param archived for the event that stands in for the archived ones: reads the state after them;
- *     otherwise null
+ * @param derived on the event at the {@link Horizon}: the parts of the view after this event that
+ *     cannot be recomputed from the remaining events; otherwise null
+ * @param archived on the placeholder for the archived events: reads the state after them; otherwise
+ *     null
  */
 public record LoggedEvent(
     long index,
@@ -25,38 +25,36 @@ public record LoggedEvent(
     @Nullable DerivedState derived,
     EventPlace place,
     @Nullable Supplier<ArchivedState> archived) {
-  /** An event that the view follows from. */
+  /** Creates an ordinary event. */
   public LoggedEvent(long index, String persistenceId, Recorded<?> recorded) {
     this(index, persistenceId, recorded, null);
   }
 
-  /** An event that may be the one at the horizon of removed content. */
+  /** Creates an event that is not archived, and may carry the state at the horizon. */
   public LoggedEvent(
       long index, String persistenceId, Recorded<?> recorded, @Nullable DerivedState derived) {
     this(index, persistenceId, recorded, derived, EventPlace.LIVE, null);
   }
 
-  /** Returns the same event with other content. */
   public LoggedEvent with(Recorded<?> other) {
     return new LoggedEvent(index, persistenceId, other, derived, place, archived);
   }
 
-  /** Whether it stands in for the archived events, so that any object may have changed. */
+  /** Whether this event is the placeholder for all archived events, so any object may change. */
   public boolean isJump() {
     return archived != null;
   }
 
-  /** Returns the state after a {@linkplain #isJump jump}; may read from disk. */
+  /** Returns the state after the archived events, for their placeholder. May read from disk. */
   public Optional<ArchivedState> archivedState() {
     return Optional.ofNullable(archived).map(Supplier::get);
   }
 
-  /** Returns the kind of entity. */
   public EntityKind kind() {
     return EntityKind.of(persistenceId);
   }
 
-  /** Returns the id of the entity. */
+  /** Returns the ID of the entity, without its kind. */
   public String id() {
     return persistenceId.substring(persistenceId.indexOf('|') + 1);
   }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The managers among the nodes, found without a walk through all nodes. Thread-safe. */
+/** An index of the manager nodes, which avoids a scan of all nodes. Thread-safe. */
 final class ManagerNodes {
   private volatile Map<NodeId, ManagerStatus> managers = Map.of();
 
@@ -18,7 +18,7 @@ final class ManagerNodes {
     view.nodes().keySet().forEach(id -> refresh(view, id));
   }
 
-  /** Called by one thread, with the view after these events. */
+  /** Updates the index from the view after these events. Must be called by a single thread. */
   void follow(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof NodeEvent) {

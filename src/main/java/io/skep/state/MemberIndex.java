@@ -6,7 +6,7 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/** Maintains an index of sets by key, without empty sets. */
+/** Updates an immutable multimap from keys to sets of members. Empty sets are removed. */
 final class MemberIndex {
   private MemberIndex() {}
 

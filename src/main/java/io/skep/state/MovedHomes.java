@@ -14,12 +14,15 @@ import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** Gives slots the homes that they have once a part of a move has switched. */
+/**
+ * Updates the <i>homes</i> of slots (the nodes that hold their local volumes) after a volume move
+ * has switched to the new node. A move consists of parts: groups of volumes that move together.
+ */
 record MovedHomes(Host from, Part part) {
-  /** How many of the hosts that a volume has been moved from are remembered. */
+  /** How many IDs and host names of a volume's former nodes are remembered. */
   private static final int MOST_NAMES = 16;
 
-  /** Returns the homes after the part with this number. */
+  /** Returns the homes after the part with this number has moved. */
   static DataHomes after(DataHomes before, MoveSpec move, int number) {
     MovedHomes moved = new MovedHomes(move.from(), move.parts().get(number));
     PMap<String, PMap<Long, SlotData>> all = before.services();
@@ -41,7 +44,7 @@ record MovedHomes(Host from, Part part) {
     return new DataHomes(all);
   }
 
-  /** A slot that only reads a volume has had no home, and needs one to go with it. */
+  /** Adds a home on the old host for a slot that only reads the volume, so that it moves too. */
   private SlotData with(Use use, SlotData data) {
     Home home = new Home(use.source(), use.volume(), from.id(), from.hostname(), "", 0);
     return data.of(List.of(use.source())).isEmpty()
@@ -52,7 +55,7 @@ record MovedHomes(Host from, Part part) {
         : data;
   }
 
-  /** The homes that a rollback would return to move too. */
+  /** Moves the slot's affected homes, including those that a rollback would restore. */
   private SlotData of(String service, long slot, SlotData data) {
     List<String> sources =
         part.uses().stream()

@@ -23,7 +23,12 @@ import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** The moves of local volumes that have not ended, and the latest that have. */
+/**
+ * The moves of local volumes between nodes: those in progress, and the latest that have ended.
+ *
+ * <p>A move consists of <i>parts</i>: groups of volumes that move together with the service slots
+ * that use them.
+ */
 public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Versioned<Move>> ended) {
   static final Moves NONE = new Moves(HashTreePMap.empty(), HashTreePMap.empty());
 
@@ -33,7 +38,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return Optional.ofNullable(underWay.getOrDefault(id, ended.get(id)));
   }
 
-  /** Returns the ids of all, the newest first. */
+  /** Returns the IDs of all moves, newest first. */
   public List<MoveId> newest() {
     return Stream.concat(underWay.entrySet().stream(), ended.entrySet().stream())
         .sorted(Comparator.comparingLong(each -> -each.getValue().createdIndex()))
@@ -41,7 +46,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .toList();
   }
 
-  /** Returns the move that is still going to change this volume on this node. */
+  /** Returns the move that has yet to change this volume on this node. */
   public Optional<MoveId> claiming(NodeId node, String volume) {
     return underWay.entrySet().stream()
         .filter(each -> each.getValue().value().claims(node, volume))
@@ -50,8 +55,8 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /**
-   * Returns the move whose drain an update of a node cancels. The node is still active while its
-   * data move, so making it active is an update that changes nothing.
+   * Returns the move, started to drain the node, that this node update cancels. The node stays
+   * active while its data move, so a request to make it active arrives as an unchanged spec.
    */
   public static Optional<MoveId> cancelledBy(SwarmView view, NodeId node, NodeSpec sent) {
     boolean activates =
@@ -67,7 +72,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .min(Comparator.naturalOrder());
   }
 
-  /** Returns the move for which the task's slot must be without a container now. */
+  /** Returns the move that currently requires the task's slot to be stopped. */
   public static Optional<Versioned<Move>> stopping(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .filter(entry -> entry.value().phase().stopsTasks())
@@ -75,7 +80,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .min(Comparator.comparingLong(Versioned::createdIndex));
   }
 
-  /** Returns where the data of the task's slot are still to move. */
+  /** Returns the host to which the data of the task's slot have yet to move. */
   public static Optional<Host> destination(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .sorted(Comparator.comparingLong(Versioned::createdIndex))
@@ -85,7 +90,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .findFirst();
   }
 
-  /** Returns the nodes with a copy of one of the task's volumes that it must not use. */
+  /** Returns the nodes that the task must avoid, because a move makes their copy stale. */
   public static List<NodeId> closed(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .map(Versioned::value)
@@ -99,14 +104,12 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .toList();
   }
 
-  /** Whether the task's spec names one of the volumes, wherever it runs. */
+  /** Whether the task's spec mounts one of the part's volumes, on any node. */
   public static boolean mounts(Task task, Part part) {
     return !Collections.disjoint(LocalVolumes.withHomes(task.spec()), part.volumes());
   }
 
-  /**
-   * Whether the task's slot moves with a part: by the plan, or as it has come to share a volume.
-   */
+  /** Whether the task's slot moves with a part: as planned, or because it now shares a volume. */
   public static boolean isIn(SwarmView view, Move move, Part part, Task task) {
     return part.uses().stream()
             .anyMatch(use -> use.slot() == task.slot() && use.service().equals(task.serviceName()))
@@ -118,7 +121,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return home.node().equals(from.id()) && part.volumes().contains(home.volume());
   }
 
-  /** Returns the node of a host, which has a new id if it has joined again. */
+  /** Returns the current node ID of a host, which changes if the host rejoins. */
   public static Optional<NodeId> node(SwarmView view, Host host) {
     Optional<Node> known = view.node(host.id()).map(Versioned::value);
     return known.filter(node -> !node.isDown()).isPresent()
@@ -131,7 +134,6 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
             .or(() -> known.map(_ -> host.id()));
   }
 
-  /** Returns a node as a move records it. */
   public static Host host(NodeId id, Node node) {
     return new Host(
         id,
@@ -139,7 +141,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         Objects.requireNonNullElse(node.status().address(), ""));
   }
 
-  /** Applies an event of a move. Its desired index is that of the last order to stop tasks. */
+  /** Applies a move event. The move's desired index is that of the last order to stop tasks. */
   static SwarmView apply(SwarmView view, LoggedEvent logged, MoveEvent event) {
     Moves known = view.shared().moves();
     MoveId id = new MoveId(logged.id());

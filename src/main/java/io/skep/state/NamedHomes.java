@@ -16,11 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives slots the homes that {@link DataHosts} names, unless they have run with their data. */
+/**
+ * Applies the service label of {@link DataHosts}, which names the hosts that have a service's
+ * existing data. Each named host becomes the slot's <i>home</i> (the node that its tasks are tied
+ * to), unless the slot has already run with its data.
+ */
 public final class NamedHomes {
   private NamedHomes() {}
 
-  /** Returns the slots with their data after this spec; empty if it has no label. */
+  /** Returns the slots with their homes under this spec; empty if the spec lacks the label. */
   static Optional<Map<Long, SlotData>> of(
       SwarmView view, ServiceSpec spec, Map<Long, SlotData> known) {
     TaskSpec task = spec.taskTemplate();
@@ -57,8 +61,8 @@ public final class NamedHomes {
   }
 
   /**
-   * Returns the host of an unassigned task that mounts nothing of a host. Nothing is stored for it,
-   * so it counts only while the service has the label.
+   * Returns the named host for an unassigned task that mounts no local volume or host path. No home
+   * is stored for such a task, so the host applies only while the service has the label.
    */
   public static Optional<SlotData.Home> withoutData(SwarmView view, Task task) {
     return view.service(task.serviceId())
@@ -71,7 +75,7 @@ public final class NamedHomes {
         .map(host -> home(view, "", host));
   }
 
-  /** Returns the host that has what the service had on the named one, as new slots share it. */
+  /** Returns the named host, or the node that its data have moved to, which new slots share. */
   private static String moved(Map<Long, SlotData> slots, String host) {
     return slots.values().stream()
         .flatMap(data -> data.homes().stream())
@@ -81,7 +85,7 @@ public final class NamedHomes {
         .orElse(host);
   }
 
-  /** A host name stands in for the id, as the host may not have joined yet. */
+  /** Uses the host name as the node ID if necessary, because the host may not have joined yet. */
   private static SlotData.Home home(SwarmView view, String source, String host) {
     NodeId id = new NodeId(host);
     String hostname =

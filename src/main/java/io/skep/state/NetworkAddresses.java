@@ -9,23 +9,22 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The addresses of an overlay network.
+ * The subnets of an overlay network, with their allocated addresses.
  *
- * @param subnets its IPv4 subnets
+ * @param subnets the IPv4 subnets
  * @param vxlans the VXLAN network identifiers as the API shows them, one for each subnet
- * @param ipv6 its IPv6 subnets, each with a gateway
+ * @param ipv6 the IPv6 subnets, each with a gateway
  * @param hostMtu see {@link io.skep.model.address.NetworkAllocation}
  */
 public record NetworkAddresses(
     List<Subnet> subnets, List<Long> vxlans, List<IpamPool> ipv6, int hostMtu) {
-  /** Copies the lists. */
   public NetworkAddresses {
     subnets = List.copyOf(subnets);
     vxlans = List.copyOf(vxlans);
     ipv6 = List.copyOf(ipv6);
   }
 
-  /** An allocated address, and the remaining ones. */
+  /** A newly allocated address, and the network with that address marked as used. */
   record Given(String address, NetworkAddresses left) {}
 
   /** Returns the VXLAN network identifier that carries the traffic of all subnets. */
@@ -40,7 +39,7 @@ public record NetworkAddresses(
     return all;
   }
 
-  /** Allocates an address by the rule of early versions, whose events do not name the address. */
+  /** Allocates an address by the rule of early releases, whose events do not contain it. */
   Optional<Given> give() {
     for (int i = 0; i < subnets.size(); i++) {
       Subnet next = subnets.get(i).giving();
@@ -51,12 +50,7 @@ public record NetworkAddresses(
     return Optional.empty();
   }
 
-  /**
-   * Returns a free address, as {@code a.b.c.d/n}. One that was released lately is returned only if
-   * there is no other.
-   *
-   * @param reserved whether an address has been promised to a command under way
-   */
+  /** Returns a free, unreserved address as {@code a.b.c.d/n}; a recently released one last. */
   Optional<String> next(Predicate<String> reserved, Instant now) {
     return subnets.stream().flatMap(subnet -> subnet.next(reserved, now).stream()).findFirst();
   }
@@ -68,7 +62,6 @@ public record NetworkAddresses(
             number -> subnets.stream().flatMap(subnet -> subnet.free(number).stream()).findFirst());
   }
 
-  /** Marks an address as used. */
   NetworkAddresses with(String cidr) {
     long address = number(cidr);
     for (int i = 0; i < subnets.size(); i++) {
@@ -85,7 +78,6 @@ public record NetworkAddresses(
     return new NetworkAddresses(all, vxlans, ipv6, hostMtu);
   }
 
-  /** Releases an address. */
   NetworkAddresses without(String cidr, Instant now) {
     long address = number(cidr);
     return new NetworkAddresses(

@@ -8,19 +8,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in which the tasks of a drained node leave it at their own pace.
+ * The grace period in which the tasks of a drained node are moved off it gradually.
  *
- * @param deadline when all that are left are stopped; {@link Instant#MAX} for never
+ * @param deadline when all remaining tasks are stopped; {@link Instant#MAX} for never
  */
 public record NodeDrain(Instant since, Instant deadline) {
-  /** Returns the drain of a node; empty if it is not drained. */
+  /** Returns the drain of a node; empty if the node is not set to drain. */
   public static Optional<NodeDrain> of(SwarmView view, @Nullable NodeId id) {
     Versioned<Node> node = id == null ? null : view.nodes().get(id);
     Instant since = node == null ? null : node.value().drainedAt();
     if (node == null || since == null) {
       return Optional.empty();
     }
-    // Whoever drains a swarm's only node wants its tasks to stop.
+    // Draining a swarm's only node is meant to stop its tasks, so there is no grace period.
     Instant usual = view.nodes().size() == 1 ? since : since.plus(DrainDeadline.DEFAULT);
     return Optional.of(
         new NodeDrain(since, DrainDeadline.of(node.value().spec(), since).orElse(usual)));
@@ -31,17 +31,16 @@ public record NodeDrain(Instant since, Instant deadline) {
     return deadline.equals(since);
   }
 
-  /** Whether the wait has ended. An immediate drain does not depend on anyone's clock. */
+  /** Whether the grace period has ended. An immediate drain does not depend on any clock. */
   public boolean isOver(Instant now) {
     return isImmediate() || !now.isBefore(deadline);
   }
 
-  /** Whether there was a time to leave, and this moment is too late for it. */
+  /** Whether the drain has a grace period, and that period has ended at the given time. */
   public boolean isOverdue(Instant time) {
     return !isImmediate() && isOver(time);
   }
 
-  /** Returns the deadline, if there is one. */
   public Optional<Instant> end() {
     return Optional.of(deadline).filter(time -> !time.equals(Instant.MAX));
   }

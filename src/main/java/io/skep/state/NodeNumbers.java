@@ -6,20 +6,19 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Small numbers for nodes, from 1 to {@link #LAST}, in the order in which they joined. The routing
- * mesh uses them in addresses and packet marks. The rule must never change, as managers derive the
- * numbers from the log.
+ * Assigns nodes small numbers, from 1 to {@link #LAST}, in the order in which they joined. The
+ * routing mesh uses the numbers in addresses and packet marks. The rule must never change, because
+ * each manager derives the numbers from the log.
  *
- * @param last the number that was given last; the search for a free one starts after it
+ * @param last the most recently assigned number; the search for a free one starts after it
  */
 public record NodeNumbers(PMap<NodeId, Integer> byNode, int last) {
-  /** As many nodes can take part in the routing mesh. */
+  /** The highest number, and so the limit on the nodes in the routing mesh. */
   public static final int LAST = 16_000;
 
-  /** No numbers. */
   static final NodeNumbers NONE = new NodeNumbers(HashTreePMap.empty(), 0);
 
-  /** Returns the number of a node; empty if the swarm has no such node, or too many. */
+  /** Returns the number of a node; empty if the node is unknown or the numbers had run out. */
   public Optional<Integer> of(NodeId node) {
     return Optional.ofNullable(byNode.get(node));
   }

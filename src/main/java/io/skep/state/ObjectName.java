@@ -2,5 +2,5 @@ package io.skep.state;
 
 import io.skep.model.EntityKind;
 
-/** A name that one object of its kind has. */
+/** The name of a secret, config, network or subscription; unique among objects of its kind. */
 public record ObjectName(EntityKind kind, String name) {}

@@ -9,13 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes which schedules Skep 0.2.0 has written. An event does not name its release, but the view
- * before it has the swarm's format and the leader's release, whose events are never removed.
+ * Marks the ambiguous cron schedules that Skep 0.2.0 wrote, so that they keep the meaning that they
+ * had in that release. An event does not name its release, but the view before it has the swarm's
+ * format and the leader's release, whose events are never removed.
  */
 final class OlderSchedules {
   private OlderSchedules() {}
 
-  /** Returns the service after an event, given the view and the service before it. */
+  /** Returns the service after an event, marked if an old leader has set an ambiguous schedule. */
   static Service noted(SwarmView view, @Nullable Service before, Service after) {
     if (view.cluster() == null || view.allows(Feature.SCHEDULE_DAYS)) {
       return after;

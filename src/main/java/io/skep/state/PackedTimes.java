@@ -8,16 +8,16 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * An immutable queue of times, which shares all full blocks with its earlier versions. A time takes
- * 16 bytes, where it takes 56 in a persistent vector.
+ * A compact, immutable queue of timestamps that shares all full blocks with its earlier versions.
+ * An entry takes 16 bytes, compared with 56 in a persistent vector.
  */
 final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
   private static final int BLOCK = 16;
 
-  /** Seconds and nanoseconds in turn. Only the last block may be shorter. */
+  /** Pairs of epoch seconds and nanoseconds. Only the last block may be shorter. */
   private final long[][] blocks;
 
-  /** How many times of the first block have left the queue. */
+  /** How many entries at the start of the first block have been dropped. */
   private final int skipped;
 
   private final int size;
@@ -46,7 +46,7 @@ final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
     blocks[place / BLOCK][2 * (place % BLOCK) + 1] = time.getNano();
   }
 
-  /** Adds a time, and drops the oldest one if there are so many already. */
+  /** Appends a timestamp, and drops the oldest one if the queue is full. */
   PackedTimes plus(Instant time, long most) {
     int end = skipped + size;
     int last = end / BLOCK;

@@ -16,22 +16,19 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The published ports of a service: first those in its spec, then those that the swarm assigned.
- * These are from 30000 to 32767, each after the last one assigned for its protocol.
+ * The published ports of a service: first those fixed in its spec, then the dynamic ones. A dynamic
+ * port is the next free one from 30000 to 32767 after the last assigned for its protocol.
  *
- * @param last the port assigned last to any service, by protocol
+ * @param last the dynamic port most recently assigned to any service, by protocol
  * @param enough false if no port was free, so that one was assigned twice; old logs contain such
- *     services, but the admission rules refuse new ones
+ *     services, but new ones are rejected
  */
 record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean enough) {
   private static final long FIRST = 30_000;
   private static final long LAST = 32_767;
   private static final long NONE = 0;
-
-  /** No ports assigned. */
   static final PMap<String, Long> BEFORE = HashTreePMap.empty();
 
-  /** Whether the port is in the range from which the swarm assigns ports. */
   static boolean mayPick(long port) {
     return port >= FIRST && port <= LAST;
   }
@@ -64,9 +61,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     return new PortAllocations(all, last, enough);
   }
 
-  /**
-   * Returns the ports assigned last, after a service got {@code now} in place of {@code before}.
-   */
+  /** Returns the last assigned port of each protocol after a service's ports have changed. */
   static PMap<String, Long> lastOf(
       PMap<String, Long> last, List<PortConfig> before, List<PortConfig> now) {
     PMap<String, Long> next = last;
@@ -83,7 +78,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     return port.publishedPort() == 0 && Endpoints.isIngress(port);
   }
 
-  /** The numbers in the range that a service has, or that this one is about to get, by protocol. */
+  /** Returns, by protocol, the dynamic-range ports that any service has or this one will get. */
   private static Map<String, BitSet> taken(AddressAllocations now, List<PortConfig> own) {
     Map<String, BitSet> taken = new HashMap<>();
     own.forEach(port -> take(taken, port));
@@ -97,7 +92,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     }
   }
 
-  /** The first free number after the last one, starting again at the beginning of the range. */
+  /** Returns the first free port after {@code last}, wrapping around; 0 if none is free. */
   private static long next(BitSet taken, long last) {
     long after = taken.nextClearBit((int) (last >= LAST ? FIRST : last + 1));
     long next = after > LAST ? taken.nextClearBit((int) FIRST) : after;

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** Views without what a client may not read. They serve to find and to compare objects. */
+/** Filters a view down to the objects that a client may read, for lookups and comparisons. */
 public final class ReadableViews {
   private ReadableViews() {}
 
-  /** Returns the view with only the objects in sight. No event may be applied to it. */
+  /** Returns the view with only the readable objects. No event may be applied to the result. */
   public static SwarmView of(SwarmView all, Sight sight) {
     if (sight.isWhole()) {
       return all;
@@ -57,7 +57,7 @@ public final class ReadableViews {
         .withShared(index, shared(all.shared(), sight));
   }
 
-  /** Returns the labels by which access to a task is judged: the present ones of its service. */
+  /** Returns the labels that decide access to a task: the current labels of its service. */
   public static Map<String, String> labels(SwarmView view, Task task) {
     return view.service(OneOff.owner(task.serviceId()))
         .map(each -> each.value().spec().labels())
@@ -102,7 +102,7 @@ public final class ReadableViews {
                         && left.nameOf(name.kind(), id).isPresent()));
   }
 
-  /** Returns the view in which an existing service has another spec, and no previous one. */
+  /** Returns the view with an existing service's spec replaced, and without its previous spec. */
   public static SwarmView withSpec(SwarmView view, ServiceId id, ServiceSpec spec) {
     Versioned<Service> entry = view.service(id).orElseThrow();
     Service old = entry.value();

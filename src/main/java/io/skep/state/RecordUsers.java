@@ -16,9 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells the services that keep data in a volume from the jobs that only visit it. */
+/**
+ * Queries on the <i>users</i> of local volumes (the service slots that have mounted them).
+ * Distinguishes services that store their data in a volume from jobs, such as backups, that only
+ * access it. A slot's <i>home</i> is the node that has its current copy of the volume.
+ */
 public record RecordUsers(LocalData data) {
-  /** Whether a user is a job, such as a backup, on the volume of a service that is none. */
+  /** Whether the user is a job, and the volume also has a user that is not a job. */
   public boolean isGuest(VolumeRecord record, SlotUse user) {
     return isJob(user) && !record.users().stream().allMatch(this::isJob);
   }
@@ -27,26 +31,26 @@ public record RecordUsers(LocalData data) {
     return data.service(user.service()).filter(it -> it.spec().runsToCompletion()).isPresent();
   }
 
-  /** Returns the users that run without a volume, unless somebody has accepted that. */
+  /** Returns the users that started elsewhere without this volume, unless that was accepted. */
   public Stream<SlotUse> whoLeft(VolumeRecord record) {
     return record.users().stream()
         .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasOpenLoss(record, user));
   }
 
-  /** Whether a user's service is removed, and would find its files here if it is deployed again. */
+  /** Whether the user's service is removed, and would find its files here if deployed again. */
   public boolean mayComeBack(VolumeRecord record, SlotUse user) {
     return data.service(user.service()).isEmpty()
         && record.state().needsProtection()
         && !record.state().isLost();
   }
 
-  /** Whether a volume is empty, and is the current copy of nothing but jobs. */
+  /** Whether the volume is empty, and only jobs use it as their current copy. */
   public boolean isLeftoverOfJobs(VolumeRecord record) {
     return record.state() == CopyState.EMPTY
         && data.currentUsers(record).stream().allMatch(this::isJob);
   }
 
-  /** Whether a home of a job has files that are no other service's. */
+  /** Whether the volume at a job's home may have files that only jobs use; true if unrecorded. */
   public boolean hasFilesOfJobs(SlotData.Home home) {
     return data.find(data.node(home), home.volume())
         .map(
@@ -56,8 +60,8 @@ public record RecordUsers(LocalData data) {
   }
 
   /**
-   * Returns the homes of the slots that need one of a task's named volumes and have had files in
-   * it, one for each node, lowest slot first. Slots without a task count only if no other has one.
+   * Returns the homes of the slots that need one of the task's named volumes and have had files in
+   * it: one home per node, lowest slot first. Slots without a task count only if no slot has one.
    */
   public List<SlotData.Home> homesOfFiles(TaskSpec task) {
     List<SlotUse> all = new ArrayList<>();
@@ -83,7 +87,7 @@ public record RecordUsers(LocalData data) {
     return List.copyOf(homes.values());
   }
 
-  /** Returns a volume with files for which a service, which is no job, has a task. */
+  /** Returns a non-empty volume that a running task of the service uses; empty for a job. */
   public Optional<VolumeRecord> runningWithFiles(String service) {
     return data.filledFor(
             service,

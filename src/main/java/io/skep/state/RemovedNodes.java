@@ -17,16 +17,15 @@ import org.pcollections.TreePMap;
  * oldest is dropped. The limit is higher than the number of nodes that leave a large swarm while a
  * certificate is valid.
  *
- * @param byIndex the nodes by the event that removed them
+ * @param byIndex the nodes by the index of the event that removed them
  */
 public record RemovedNodes(PSet<NodeId> all, PSortedMap<Long, NodeId> byIndex) {
-  /** Takes some 20 MB. */
+  /** This many entries take about 20 MB. */
   private static final int MOST = 100_000;
 
-  /** No node was removed. */
   static final RemovedNodes NONE = new RemovedNodes(HashTreePSet.empty(), TreePMap.empty());
 
-  /** Whether this node was removed. That never changes, as ids are not used again. */
+  /** Whether this node was removed. A removal is final, because IDs are never reused. */
   public boolean has(NodeId node) {
     return all.contains(node);
   }
@@ -36,7 +35,6 @@ public record RemovedNodes(PSet<NodeId> all, PSortedMap<Long, NodeId> byIndex) {
     return byIndex.isEmpty() ? 0 : byIndex.lastKey();
   }
 
-  /** Returns the nodes that were removed after this index. */
   public List<NodeId> after(long index) {
     return List.copyOf(byIndex.tailMap(index, false).values());
   }

@@ -13,25 +13,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lengthens the restart delay of a slot whose tasks keep ending, unless its spec names a delay. It
- * needs no state of its own: the view has the slot's restarts, and each task has its own delay.
+ * Lengthens the restart delay of a slot in a crash loop, unless its spec sets a delay. Stateless:
+ * the view has the slot's restart times, and each task records its own delay.
  */
 public final class RestartBackoff {
-  /** How long tasks must have kept ending. */
+  /** How long a crash loop must last before the backoff starts. */
   private static final Duration AFTER = Duration.ofMinutes(5);
 
-  /** A task that has run for so long ends the series. */
+  /** A task that runs for this long resets the backoff. */
   private static final Duration GOOD_RUN = Duration.ofMinutes(1);
 
   private static final List<Duration> STEPS =
       List.of(Duration.ofSeconds(15), Duration.ofSeconds(30), Duration.ofSeconds(60));
 
-  /** A task is created a little after its delay has begun. */
+  /** Allows for a task being created slightly after its delay has begun. */
   private static final Duration INEXACT = Duration.ofSeconds(5);
 
   private RestartBackoff() {}
 
-  /** Returns the delay before the replacement of a task that has ended by itself. */
+  /** Returns the delay before the replacement of a task that has exited on its own. */
   public static Duration after(SwarmView view, Versioned<Task> ended, Instant now) {
     Task task = ended.value();
     RestartPolicy policy = RestartPolicy.of(task.spec());
@@ -45,7 +45,7 @@ public final class RestartBackoff {
     return keepsEnding(view, task, policy, now) ? STEPS.getFirst() : policy.delayOrDefault();
   }
 
-  /** Returns the longer delay that a task was given; empty if it has the usual one. */
+  /** Returns the backoff delay that a task was given; empty if it has the normal delay. */
   public static Optional<Duration> of(Task task) {
     Instant notBefore = task.notBefore();
     if (notBefore == null || RestartPolicy.of(task.spec()).delay() != null) {
@@ -55,12 +55,12 @@ public final class RestartBackoff {
     return STEPS.reversed().stream().filter(step -> given.compareTo(step) >= 0).findFirst();
   }
 
-  /** Returns when a waiting task may start; null for at once. An update ends a longer delay. */
+  /** Returns a waiting task's start time; null if immediate. A service update ends the backoff. */
   public static @Nullable Instant due(SwarmView view, Versioned<Task> waiting) {
     return start(waiting.value(), isUpdated(view, waiting));
   }
 
-  /** The same for messages, which lack the index of the task and go by its time. */
+  /** Like {@link #due}, for messages: compares times, because callers lack the task's log index. */
   static @Nullable Instant expected(SwarmView view, Task task) {
     return start(
         task,
@@ -77,10 +77,7 @@ public final class RestartBackoff {
         : task.notBefore();
   }
 
-  /**
-   * Says that the restarts of a task's slot are slowed, and when the task starts if it still waits;
-   * empty if it has the usual delay.
-   */
+  /** Describes the backoff, and when a waiting task starts; empty without a backoff. */
   public static Optional<String> words(SwarmView view, Task task) {
     Instant start = expected(view, task);
     String next =
@@ -103,7 +100,10 @@ public final class RestartBackoff {
         && !Objects.requireNonNullElse(task.endedAt(), now).isBefore(since.plus(GOOD_RUN));
   }
 
-  /** A limit of attempts within a window must be reached as soon as it would be otherwise. */
+  /**
+   * Whether the slot has been in a crash loop for long enough. With a limit of attempts in a
+   * window, the loop must span that window, so that the backoff does not delay reaching the limit.
+   */
   private static boolean keepsEnding(SwarmView view, Task task, RestartPolicy policy, Instant now) {
     Duration window =
         Duration.ofNanos(

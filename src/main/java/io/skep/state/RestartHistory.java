@@ -3,15 +3,11 @@ package io.skep.state;
 import java.time.Instant;
 import java.util.List;
 
-/**
- * The times at which the tasks of a slot were restarted, for one revision of the service; the
- * oldest first.
- */
+/** The times at which a slot's tasks were restarted under one service revision, oldest first. */
 public record RestartHistory(long revision, List<Instant> restarts) {
   /** How many restarts are kept, unless the restart policy allows more attempts. */
   public static final int LIMIT = 1000;
 
-  /** Copies the list. */
   public RestartHistory {
     restarts = PackedTimes.from(restarts);
   }

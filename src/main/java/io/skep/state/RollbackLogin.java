@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which registry login a service has after a rollback. That of the earlier spec may have
- * expired since, so the present one stays if the registry is the same and has not refused it.
+ * Decides which registry credentials a service has after a rollback. Those of the earlier spec may
+ * have expired, so the current ones stay if the registry is the same and has not refused them.
  */
 public final class RollbackLogin {
   private RollbackLogin() {}
 
-  /** Whether the present login stays in a rollback to the previous spec. */
+  /** Whether the current credentials stay in a rollback to the previous spec. */
   public static boolean stays(SwarmView view, ServiceId id) {
     return view.service(id)
         .map(entry -> entry.value().previousSpec())
@@ -30,18 +30,18 @@ public final class RollbackLogin {
         .isPresent();
   }
 
-  /** Whether the present login stays in a rollback to this spec. */
+  /** Whether the current credentials stay in a rollback to the target spec. */
   public static boolean stays(SwarmView view, ServiceId id, ServiceSpec target) {
     Service service = view.service(id).orElseThrow().value();
     String image = service.spec().image();
-    // A rollback of nothing but the login is meant to bring the earlier one back.
+    // If the specs are equal, the rollback is meant to restore the earlier credentials.
     return service.registryAuth() != null
         && !service.spec().equals(target)
         && ImageName.shareRegistry(image, target.image())
         && !wasRefused(view, id, image);
   }
 
-  /** Returns the logins that a service has for the registry of an image, the present one first. */
+  /** Returns the service's credentials for the registry of an image, the current ones first. */
   public static List<Sealed> known(Service service, String image) {
     ServiceSpec previous = service.previousSpec();
     return Stream.concat(
@@ -52,13 +52,13 @@ public final class RollbackLogin {
         .toList();
   }
 
-  /** Whether an update with this login and image leaves the login and the registry as they are. */
+  /** Whether an update with this login and image changes neither credentials nor registry. */
   public static boolean isKept(Service service, @Nullable Sealed login, String image) {
     return Objects.equals(login, service.registryAuth())
         && ImageName.shareRegistry(service.spec().image(), image);
   }
 
-  /** The newest task that has tried the image tells. */
+  /** Whether the newest task that tried the image failed to pull it, possibly for its login. */
   private static boolean wasRefused(SwarmView view, ServiceId id, String image) {
     return view.tasksOf(id).stream()
         .map(task -> view.task(task).orElseThrow())

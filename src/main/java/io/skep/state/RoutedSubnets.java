@@ -9,14 +9,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** IPv4 addresses that nodes route, and that a new subnet should therefore not have. */
+/** A set of IPv4 ranges that nodes already route, and that a new overlay subnet should avoid. */
 final class RoutedSubnets {
-  /** No addresses. */
   static final RoutedSubnets NONE = new RoutedSubnets(List.of(), any -> false);
 
   private record Routed(HostRoute route, Ipv4Block block, boolean coversPool) {}
 
-  /** The last address of the widest block that begins at each address; none is in another. */
+  /** Maps the first address of each block to its last. No block lies inside another. */
   private final NavigableMap<Long, Long> blocks = new TreeMap<>();
 
   private RoutedSubnets(List<Routed> routes, Predicate<Routed> avoided) {
@@ -31,10 +30,10 @@ final class RoutedSubnets {
   }
 
   /**
-   * Returns what to avoid, from the most to nothing. The first that leaves room in the pools
-   * counts. A route that covers a whole pool gives way first, and a host's own subnets give way
-   * later than those behind a router. The engines' networks come last: an engine refuses an overlay
-   * network that overlaps one.
+   * Returns sets of ranges to avoid, from strictest to empty; the caller uses the first that leaves
+   * a free subnet in the pools. Routes that cover a whole pool are dropped first, and routes
+   * through a router before a host's own subnets. The Docker Engines' networks are dropped last,
+   * because an engine refuses an overlay network that overlaps one of them.
    */
   static List<RoutedSubnets> choices(List<HostRoute> routes, List<Ipv4Block> pools) {
     List<Routed> all = new ArrayList<>();

@@ -127,7 +127,7 @@ final class SharedFold {
             .withAddresses(addresses));
   }
 
-  /** Releases what the plain containers of a removed node had. */
+  /** Releases the network addresses of a removed node's standalone (non-task) containers. */
   static SharedObjects without(SharedObjects shared, NodeId node, long index, Instant now) {
     SharedObjects all = shared;
     for (Map.Entry<NetworkId, Versioned<Network>> each : shared.networks().entrySet()) {

@@ -16,12 +16,15 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The objects that services share, and subscriptions to events. Does not contain removed ones.
+ * The part of the swarm's state other than nodes, services and tasks: mostly objects that services
+ * share. Does not contain removed objects.
  *
- * @param names the ids by kind and name
+ * @param names the IDs of objects by kind and name
  * @param addresses the subnets of networks, and the addresses of services and tasks
- * @param homes the nodes that have the local volumes of slots
- * @param localVolumes the records of those volumes, and of their old copies
+ * @param homes the nodes that hold the local volumes of service slots
+ * @param volumes the cluster (CSI) volumes
+ * @param moves the moves of local volumes between nodes
+ * @param localVolumes the records of local volumes, including their old copies
  */
 public record SharedObjects(
     PMap<SecretId, Versioned<SealedPayload>> secrets,
@@ -37,12 +40,11 @@ public record SharedObjects(
     Moves moves,
     VolumeRecords localVolumes) {
 
-  /** Takes the records from the homes if an earlier release has stored the state. */
+  /** Rebuilds the volume records from {@code homes} if an older release stored none. */
   public SharedObjects {
     localVolumes = localVolumes == null ? VolumeRecords.NONE.completedFrom(homes) : localVolumes;
   }
 
-  /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
           HashTreePMap.empty(),
@@ -58,10 +60,7 @@ public record SharedObjects(
           Moves.NONE,
           VolumeRecords.NONE);
 
-  /**
-   * Returns the id of the object with this kind (secret, config, network, subscription) and exact
-   * name.
-   */
+  /** Returns the ID of the secret, config, network or subscription with exactly this name. */
   public Optional<String> named(EntityKind kind, String name) {
     return Optional.ofNullable(names.get(new ObjectName(kind, name)));
   }
@@ -91,7 +90,6 @@ public record SharedObjects(
         .map(Versioned::value);
   }
 
-  /** Returns the ingress network, if there is one. */
   public Optional<NetworkId> ingress() {
     return networks.entrySet().stream()
         .filter(each -> each.getValue().value().spec().ingress())

@@ -18,17 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which nodes are kept from starting tasks by their conditions. A condition that more than
- * half of the nodes share keeps none from trying, since the swarm would stop if its check were
- * wrong.
+ * Decides whether a node's conditions (problems such as a full disk) keep it from getting new
+ * tasks. A condition that more than half of the nodes share blocks none of them, because the whole
+ * swarm would stop if its check were wrong.
  *
- * <p>Not thread-safe. The nodes are counted once, and only if one of those asked about is sick.
+ * <p>Not thread-safe. The nodes are counted lazily, once for each type of condition.
  */
 public final class SickNodes {
   private final SwarmView view;
   private final Map<String, Boolean> widespread = new HashMap<>();
 
-  /** Answers for this view. */
   public SickNodes(SwarmView view) {
     this.view = view;
   }
@@ -42,19 +41,15 @@ public final class SickNodes {
             && ports.stream().anyMatch(port -> !PublishMode.HOST.is(port.publishMode())));
   }
 
-  /**
-   * Returns the condition for which the node gets no new tasks of this service, if there is one.
-   */
   public Optional<NodeCondition> blocking(Node node, ServiceSpec service) {
     return blocking(node, usesNetworks(service.taskTemplate(), service.endpointSpec()));
   }
 
-  /** Returns the condition for which the node gets no such task, if there is one. */
   public Optional<NodeCondition> blocking(Node node, Task task) {
     return blocking(node, usesNetworks(task.spec(), task.endpoint()));
   }
 
-  /** Returns the condition for which the node gets no new tasks, if there is one. */
+  /** Returns the condition that keeps new tasks off the node, if any. */
   public Optional<NodeCondition> blocking(Node node, boolean usesNetworks) {
     return node.conditions().isEmpty()
         ? Optional.empty()
@@ -63,7 +58,7 @@ public final class SickNodes {
 
   /**
    * Whether a task runs with local volumes on a node that cannot start the service's next task. An
-   * update then keeps it until that one has a node, whatever the order of the update.
+   * update then keeps the old task until the new one has a node, whatever the update order.
    */
   public boolean servesData(Task task, ServiceSpec service) {
     return task.state() == TaskState.RUNNING
@@ -74,7 +69,7 @@ public final class SickNodes {
             .isPresent();
   }
 
-  /** Returns the conditions with which the node cannot start a task, whether it may try or not. */
+  /** Returns the conditions that prevent a task's start on the node, even widespread ones. */
   public static Stream<NodeCondition> hindering(Node node, boolean usesNetworks) {
     return node.conditions().stream().filter(each -> each.blocks(usesNetworks));
   }

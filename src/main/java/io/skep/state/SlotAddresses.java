@@ -16,20 +16,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps the addresses of a slot with Compose's rules from task to task. A name leads to the tasks'
- * own addresses there, and programs such as nginx look it up only once.
+ * Keeps a slot's IP addresses from one task to the next, for services with Docker Compose
+ * semantics. There, DNS names resolve to the tasks' own addresses, and programs such as nginx
+ * resolve a name only once.
  *
- * <p>The first slot has the virtual IP of its service, which outlasts any scaling. Each other slot
- * has the address of its previous task. A task that waits for its predecessor to stop has the same
- * address as that one.
+ * <p>Slot 1 uses the virtual IP of its service, which survives any scaling. Every other slot
+ * inherits the address of its previous task. A task that waits for its predecessor to stop shares
+ * the predecessor's address.
  */
 public record SlotAddresses(SwarmView view) {
-  /** Whether names lead to this task's own address. */
+  /** Whether DNS names resolve to this task's own address. */
   public boolean appliesTo(Task task) {
     return view.has(Default.COMPOSE_CONTAINERS) && new SlotContainers(view).appliesTo(task);
   }
 
-  /** Returns the address that a task without a node inherits; empty if it needs a new one. */
+  /** Returns the address that an unassigned task inherits; empty if it needs a new one. */
   public Optional<AllocatedAddress> inherited(Task task, NetworkId network) {
     SlotContainers containers = new SlotContainers(view);
     if (!containers.appliesTo(task) || view.shared().ingress().equals(Optional.of(network))) {
@@ -63,17 +64,18 @@ public record SlotAddresses(SwarmView view) {
   }
 
   /**
-   * Whether a virtual IP balances connections, which it does not while it is a task's address. If a
-   * user has stopped that task's container, it does so again, so that clients are refused at once.
+   * Whether a virtual IP load-balances connections, which it does not while a task uses it as its
+   * own address. If a user has stopped that task's container, the virtual IP balances again, so
+   * that clients are refused immediately.
    */
   public boolean balances(ServiceId service, AllocatedAddress address) {
     return holders(service, address).allMatch(task -> task.status().wasStoppedByUser());
   }
 
   /**
-   * Whether the task is in the first slot without having the virtual IP, like a container from
-   * before {@link Default#COMPOSE_CONTAINERS}. The service's names must then lead only to the
-   * virtual IP, as the task's own address ends with its container.
+   * Whether the task is in slot 1 but does not have the virtual IP, like a container created before
+   * {@link Default#COMPOSE_CONTAINERS}. The service's names must then resolve only to the virtual
+   * IP, because the task's own address goes away with its container.
    */
   public boolean isBehindVirtualIp(Task task) {
     return task.slot() == 1
@@ -87,7 +89,6 @@ public record SlotAddresses(SwarmView view) {
                         .isPresent());
   }
 
-  /** Whether a task of the service has this address. */
   boolean isOfTask(ServiceId service, AllocatedAddress address) {
     return holders(service, address).findAny().isPresent();
   }
@@ -99,14 +100,14 @@ public record SlotAddresses(SwarmView view) {
         .filter(task -> holds(task, address));
   }
 
-  /** Whether the service or one of its tasks has this address, so that it is not free. */
+  /** Whether the service or one of its tasks has this address. */
   boolean isHeld(ServiceId service, AllocatedAddress address) {
     return virtualIps(service).anyMatch(address::equals) || isOfTask(service, address);
   }
 
   /**
-   * Returns the addresses that lead to a task. One that several tasks hold leads to the newest that
-   * has been told to start, or else to the oldest.
+   * Returns the addresses whose traffic goes to this task. An address that several tasks hold
+   * belongs to the newest one that has been told to start, or else to the oldest.
    */
   public List<AllocatedAddress> reachable(TaskId id, Task task) {
     if (!ComposeService.is(task.spec()) || task.heldAddresses().isEmpty()) {

@@ -14,25 +14,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides which tasks share a container. A task with Compose's rules reuses the container of the
- * last task that ran in its slot, if spec and node are the same, because Compose restarts a
- * container with its files.
+ * Decides which tasks share a container. A task with Docker Compose semantics reuses the container
+ * of the last task that ran in its slot if spec and node are the same, because Compose restarts a
+ * container with its files intact.
  */
 public record SlotContainers(SwarmView view) {
   /** Whether the task may reuse a container, and pass its own on. */
   public boolean appliesTo(Task task) {
-    // The paths of cluster volumes differ from task to task.
+    // Excludes tasks with cluster volumes, whose paths differ from task to task.
     return ComposeService.is(task.spec())
         && view.allows(Feature.KEPT_CONTAINERS)
         && !OneOff.is(task.serviceId())
         && task.volumes().isEmpty();
   }
 
-  /**
-   * Returns the task whose container this one reuses if it runs on that task's node.
-   *
-   * @param task may be without a node
-   */
+  /** Returns the task whose container this one, assigned or not, would reuse on that node. */
   public Optional<Entry> previous(Task task) {
     if (!appliesTo(task)) {
       return Optional.empty();
@@ -49,7 +45,7 @@ public record SlotContainers(SwarmView view) {
     return appliesTo(task) && holder(slotOf(task)).filter(it -> it.id().equals(id)).isPresent();
   }
 
-  /** Returns the task that has this task's container now, which may be the same. */
+  /** Returns the task that currently has this task's container, which may be the task itself. */
   public TaskId owner(TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -59,7 +55,7 @@ public record SlotContainers(SwarmView view) {
         .orElse(id);
   }
 
-  /** Returns the tasks in the slot of this one, the oldest first. */
+  /** Returns all tasks in this task's slot, oldest first. */
   List<Entry> slotOf(Task task) {
     Slot slot = Slot.of(view, task);
     return view.tasksOf(task.serviceId()).stream()
@@ -75,7 +71,10 @@ public record SlotContainers(SwarmView view) {
         .toList();
   }
 
-  /** A task that was shut down may have started too, which only its container's ID shows. */
+  /**
+   * Returns the task that has the slot's most recently started container. Falls back on tasks with
+   * a container ID, the only sign that a task which was shut down may have started.
+   */
   private static Optional<Entry> holder(List<Entry> tasks) {
     return tasks.reversed().stream()
         .filter(each -> each.task().hasStarted())
@@ -98,7 +97,7 @@ public record SlotContainers(SwarmView view) {
         .findFirst();
   }
 
-  /** A forced update asks for a new container, unless it is a restart or the rollback of one. */
+  /** Compares the specs, ignoring a forced update only if it is a restart or its rollback. */
   private static boolean hasSameSpec(Task earlier, Task task) {
     Task moreForced = earlier.spec().forceUpdate() > task.spec().forceUpdate() ? earlier : task;
     return earlier.spec().equals(task.spec())

@@ -18,12 +18,12 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The tasks that the view has of a slot, the oldest first; at least one. */
+/** The tasks of one service slot that are still in the view, oldest first; never empty. */
 public record SlotHistory(Slot slot, List<Entry> tasks) {
   /** A task, with the index of the event that created it. */
   public record Entry(TaskId id, Task task, long created) {}
 
-  /** Returns the slots in a fixed order, with the tasks that pass the filter and are to be kept. */
+  /** Groups a service's matching tasks by slot, sorted by slot. Skips tasks marked for removal. */
   public static List<SlotHistory> of(SwarmView view, ServiceId id, Predicate<Task> filter) {
     Map<Slot, List<Entry>> slots = new HashMap<>();
     for (TaskId taskId : view.tasksOf(id)) {
@@ -44,7 +44,7 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
         .toList();
   }
 
-  /** The newest task that should run, or else the newest. */
+  /** Returns the newest task that should run, or else the newest task. */
   public Entry current() {
     return tasks.reversed().stream()
         .filter(each -> each.task().isWanted())
@@ -52,7 +52,7 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
         .orElse(tasks.getLast());
   }
 
-  /** The node of the newest task that has one. */
+  /** Returns the node of the newest assigned task. */
   public Optional<NodeId> lastNode() {
     return tasks.reversed().stream()
         .flatMap(each -> Stream.ofNullable(each.task().nodeId()))
@@ -60,9 +60,9 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
   }
 
   /**
-   * Returns when failed tasks were replaced, since the last periodic run that went well. A restart
-   * in one of these revisions also counts if the view no longer has the task, as its end is
-   * unknown.
+   * Returns the times at which failed tasks were replaced, since the last successful periodic run.
+   * A restart in a matching revision also counts if its task is no longer in the view, because how
+   * that task ended is unknown.
    */
   public NavigableSet<Instant> restarts(
       SwarmView view, LongPredicate revisions, Predicate<Task> hasFailed) {

@@ -15,12 +15,12 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * A subnet of a network, with its allocated addresses.
+ * An IPv4 subnet of a network, with its allocated addresses.
  *
  * @param pool the subnet as the API shows it, with the gateway
+ * @param range the part of the block from which addresses are allocated
  * @param cursor the address allocated last; the search for the next one starts after it
- * @param released when addresses were released that have not been used since. They rest for {@link
- *     #REST}, as connections and DNS answers may still refer to their last holder.
+ * @param released when each currently unused address was released
  */
 public record Subnet(
     IpamPool pool,
@@ -29,13 +29,13 @@ public record Subnet(
     long cursor,
     PSet<Long> used,
     PMap<Long, Instant> released) {
-  /** How long a released address is not used again, as long as there are others. */
+  /**
+   * How long a released address is not reused while others are free, because connections and DNS
+   * answers may still refer to its last holder.
+   */
   static final Duration REST = Duration.ofMinutes(2);
 
-  /**
-   * Creates a subnet without allocations. The gateway is the first address unless the pool
-   * specifies another.
-   */
+  /** Creates a subnet without allocations. The gateway defaults to the first address. */
   static Optional<Subnet> of(IpamPool asked) {
     Optional<Ipv4Block> block = Ipv4Block.parse(asked.subnet());
     if (block.isEmpty() || block.get().size() < 4) {
@@ -69,7 +69,7 @@ public record Subnet(
     return taken;
   }
 
-  /** Allocates the next free address, without regard to rest; returns null if there is none. */
+  /** Allocates the next free address, ignoring the reuse delay; returns null if none is free. */
   @Nullable Subnet giving() {
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
       at = after(at);
@@ -88,7 +88,7 @@ public record Subnet(
     return address != block.base() && address != block.last() && !used.contains(address);
   }
 
-  /** Returns the next free address that has rested, or else the one that has rested longest. */
+  /** Returns the next free address past its reuse delay, or else the one released first. */
   Optional<String> next(Predicate<String> reserved, Instant now) {
     String rested = null;
     Instant since = null;
@@ -140,15 +140,11 @@ public record Subnet(
         : this;
   }
 
-  /**
-   * Returns the number of addresses that are not available: the first, the last, and the allocated
-   * ones.
-   */
+  /** Returns the number of unavailable addresses: network, broadcast and allocated ones. */
   public long taken() {
     return used.size() + 2L;
   }
 
-  /** Returns the number of addresses that can still be allocated. */
   public long free() {
     long given = used.stream().filter(range::contains).count();
     long ends = LongStream.of(block.base(), block.last()).filter(range::contains).count();

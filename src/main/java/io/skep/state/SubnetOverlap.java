@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A subnet of an overlay network that has addresses in common with a route of some nodes.
+ * A subnet of an overlay network that overlaps a host route on some nodes.
  *
  * @param network the name of the network
  * @param ingress whether it is the ingress network, whose addresses carry no traffic
@@ -28,7 +28,7 @@ import java.util.TreeSet;
  */
 public record SubnetOverlap(
     String network, boolean ingress, String subnet, HostRoute route, List<String> nodes) {
-  /** How many nodes a warning names, and how many overlaps a summary does. */
+  /** How many nodes a warning lists, and how many overlaps a summary lists. */
   private static final int NAMED = 3;
 
   private static final Comparator<SubnetOverlap> ENGINES_FIRST =
@@ -37,7 +37,6 @@ public record SubnetOverlap(
           .thenComparing(SubnetOverlap::subnet)
           .thenComparing(each -> each.route().toString());
 
-  /** Copies the list. */
   public SubnetOverlap {
     nodes = List.copyOf(nodes);
   }
@@ -47,14 +46,14 @@ public record SubnetOverlap(
     return onNodes(view, view.nodes().keySet());
   }
 
-  /** Returns the same for some nodes. */
+  /** Like {@link #all}, but only for the routes of the given nodes. */
   public static List<SubnetOverlap> onNodes(SwarmView view, Collection<NodeId> nodes) {
     List<NetworkId> networks = new ArrayList<>(view.shared().addresses().networks().keySet());
     view.shared().ingress().ifPresent(networks::remove);
     return between(view, networks, nodes);
   }
 
-  /** Returns the overlaps of one network. The ingress network has some only if they were chosen. */
+  /** Returns the overlaps of one network; of the ingress network only if a user set its subnet. */
   public static List<SubnetOverlap> of(SwarmView view, NetworkId id) {
     Versioned<Network> network = view.shared().networks().get(id);
     List<IpamPool> chosen = network == null ? null : network.value().spec().pools();
@@ -104,7 +103,7 @@ public record SubnetOverlap(
         .toList();
   }
 
-  /** Says what overlaps, and what follows from it. */
+  /** Describes the overlap and its consequence. */
   public String warning() {
     String where = String.join(", ", nodes.subList(0, Math.min(NAMED, nodes.size())));
     where += nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
@@ -119,7 +118,8 @@ public record SubnetOverlap(
     String text =
         "subnet %s of network %s overlaps %s on %s%s"
             .formatted(subnet, network, other, where, ingress ? "" : harm);
-    return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?"); // Nodes choose their names themselves.
+    // Strips control characters, because the nodes report these names themselves.
+    return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
   }
 
   /** Returns the first warnings as one text; empty if there are none. */

@@ -34,15 +34,17 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * The state of the swarm after the event with this {@link #index}. Immutable. Does not contain
+ * The immutable state of the swarm after the event with this {@link #index}. Does not contain
  * removed objects.
  *
- * @param removals the event that removed a service or node which still has tasks, by persistence
- *     id; it is the cause of the commands that stop these tasks
+ * @param removals for each removed service or node that still has tasks, the index of the removal
+ *     event, by persistence ID; the commands that stop those tasks cite it as their cause
  * @param removedNodes removed nodes, whose certificates may still be valid
- * @param shared secrets, configs and networks
- * @param horizon from when on the history is complete
- * @param clockOffset identifies the clock by which delays are given, see {@link ClockShift}
+ * @param shared secrets, configs, networks, volumes and the other objects
+ * @param horizon the point in the log from which the history is complete
+ * @param policy the access control policy
+ * @param clockOffset identifies the clock that the view's timestamps refer to, see {@link
+ *     ClockShift}
  */
 public record SwarmView(
     long index,
@@ -60,7 +62,6 @@ public record SwarmView(
     Horizon horizon,
     Policy policy,
     long clockOffset) {
-  /** Returns the view before the first event. */
   public static SwarmView empty() {
     return new SwarmView(
         0,
@@ -80,30 +81,23 @@ public record SwarmView(
         0);
   }
 
-  /** Returns the service, if it exists. */
   public Optional<Versioned<Service>> service(ServiceId id) {
     return Optional.ofNullable(services.get(id));
   }
 
-  /** Returns the task, if it exists. */
   public Optional<Versioned<Task>> task(TaskId id) {
     return Optional.ofNullable(tasks.get(id));
   }
 
-  /** Returns the node, if it exists. */
   public Optional<Versioned<Node>> node(NodeId id) {
     return Optional.ofNullable(nodes.get(id));
   }
 
-  /** Returns the service with exactly this name. */
   public Optional<ServiceId> serviceNamed(String name) {
     return Optional.ofNullable(serviceNames.get(name));
   }
 
-  /**
-   * Returns the ids of the service's tasks, in no particular order. The service may have been
-   * removed.
-   */
+  /** Returns the task IDs of a service, even of a removed one, in no particular order. */
   public Set<TaskId> tasksOf(ServiceId id) {
     return tasksByService.getOrDefault(id, HashTreePSet.empty());
   }
@@ -113,29 +107,22 @@ public record SwarmView(
     return tasksByNode.getOrDefault(id, HashTreePSet.empty());
   }
 
-  /**
-   * Returns the restarts of a slot, for the newest revision that had any; empty for a removed
-   * service.
-   */
+  /** Returns a slot's restarts in the newest revision that had any; empty for a removed service. */
   public Optional<RestartHistory> restartsOf(Slot slot) {
     return Optional.ofNullable(restarts.get(slot.service())).map(slots -> slots.get(slot));
   }
 
-  /** Returns the event that removed this service or node; empty if it has no tasks left. */
+  /** Returns the index of the event that removed a service or node; empty if no tasks remain. */
   public OptionalLong removalOf(String kind, String id) {
     Long index = removals.get(kind + "|" + id);
     return index == null ? OptionalLong.empty() : OptionalLong.of(index);
   }
 
-  /**
-   * Returns the view after one more event. Indexes may have gaps, as the journal also writes events
-   * of its own.
-   */
+  /** Returns the view after one more event. Indexes may skip the journal's internal events. */
   public SwarmView apply(LoggedEvent event) {
     return Fold.apply(this, event);
   }
 
-  /** Returns the view after these events, applied in order. */
   public SwarmView applyAll(Iterable<LoggedEvent> events) {
     SwarmView view = this;
     for (LoggedEvent event : events) {
@@ -145,9 +132,9 @@ public record SwarmView(
   }
 
   /**
-   * Whether this object is gone, so that later views do not need its events. That never applies to
-   * nodes, whose numbers follow from all earlier ones, nor to refused commands, which have a
-   * retention of their own.
+   * Whether this object is gone, so that later views do not need its events. Never true for nodes,
+   * whose numbers depend on all earlier nodes, nor for records of refused commands, which have
+   * their own retention.
    */
   public boolean isGone(String persistenceId) {
     String id = persistenceId.substring(persistenceId.indexOf('|') + 1);
@@ -353,7 +340,6 @@ public record SwarmView(
         clockOffset);
   }
 
-  /** Returns all tasks by id. */
   public Map<TaskId, Versioned<Task>> allTasks() {
     return tasks;
   }
@@ -363,17 +349,17 @@ public record SwarmView(
     return cluster == null ? 0 : cluster.value().separatedAfter();
   }
 
-  /** The format of the events that may be written, see {@link Release#format}. */
+  /** Returns the format of the events that may be written, see {@link Release#format}. */
   public int format() {
     return cluster == null ? Release.FIRST.format() : cluster.value().format();
   }
 
-  /** Whether the swarm's format has this feature. */
+  /** Whether the swarm's event format supports this feature. */
   public boolean allows(Feature feature) {
     return feature.isIn(format());
   }
 
-  /** Returns the policy of services that have none of their own, by the swarm's label. */
+  /** Returns the swarm's default for when a slot may leave the node that has its local volumes. */
   public DataPolicy defaultDataPolicy() {
     SwarmSpec spec = cluster == null ? null : cluster.value().spec();
     return spec == null || !allows(Feature.DEFAULT_DATA_POLICY)
@@ -382,8 +368,8 @@ public record SwarmView(
   }
 
   /**
-   * Returns when the slots of a service may leave their data in this swarm. A service whose volumes
-   * have a backup waits by default, as a restore is better than a start on an empty volume.
+   * Returns when the slots of a service may leave the node that has their local volumes. If the
+   * volumes have a backup, the default is never, because a restore is better than starting empty.
    */
   public DataPolicy dataPolicy(ServiceSpec spec) {
     DataPolicy usual =
@@ -395,7 +381,7 @@ public record SwarmView(
         : DataPolicy.declared(spec).orElse(usual);
   }
 
-  /** The same for a slot whose data are on this node, which may be under {@link Maintenance}. */
+  /** Returns the policy for a slot with data on this node. Under {@link Maintenance}, it waits. */
   public DataPolicy dataPolicy(ServiceSpec spec, NodeId home) {
     DataPolicy policy = dataPolicy(spec);
     return policy instanceof DataPolicy.After && isUnderMaintenance(home)
@@ -407,7 +393,7 @@ public record SwarmView(
     return id != null && node(id).filter(it -> Maintenance.isOn(it.value().spec())).isPresent();
   }
 
-  /** Whether new overlay networks are encrypted unless they say otherwise. */
+  /** Whether new overlay networks are encrypted unless their spec says otherwise. */
   public boolean encryptsByDefault() {
     SwarmSpec spec = cluster == null ? null : cluster.value().spec();
     return spec != null
@@ -415,17 +401,17 @@ public record SwarmView(
         && "true".equals(Immutable.sortedOrEmpty(spec.labels()).get(NetworkSpec.ENCRYPTED_LABEL));
   }
 
-  /** Returns the format of the release whose defaults the swarm has. */
+  /** Returns the release whose default behavior the swarm uses, identified by its format number. */
   public int defaults() {
     return cluster == null ? Release.CURRENT.format() : cluster.value().defaults();
   }
 
-  /** Whether the swarm has this changed default. */
+  /** Whether the swarm has adopted a default behavior that a release changed. */
   public boolean has(Default changed) {
     return changed.isIn(defaults());
   }
 
-  /** Whether an update or rollback of the service starts a new task before it stops the old one. */
+  /** Whether an update or rollback starts a new task before it stops the old one. */
   public boolean startsFirst(Service service) {
     return service.asksToStartFirst() && !(has(Default.ONE_WRITER) && service.hasOneWriter());
   }

@@ -16,24 +16,24 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Says what a task waits for that does not run yet, or has not stopped yet. That is the error which
- * its node or the scheduler has reported, or else what the view shows. The latter is computed when
- * it is read, so it costs no event, and needs no node that answers.
+ * Explains why a task has not started or not stopped yet. The reason is the error that its node or
+ * the scheduler has reported, or else is derived from the view on each read, which needs neither an
+ * event nor a reachable node.
  */
 public final class TaskWaits {
-  /** A little longer than an agent waits, whose remark is more exact. */
+  /** Slightly longer than an agent waits before it reports its own, more precise reason. */
   private static final Duration PATIENCE = Duration.ofSeconds(25);
 
   private TaskWaits() {}
 
-  /** Whether the task is on its way to run, or has been told to stop and has not. */
+  /** Whether the task is still starting, or has been told to stop and has not stopped yet. */
   public static boolean waits(Task task) {
     return task.isRunnable()
         ? task.state() != TaskState.RUNNING
         : !task.state().isTerminal() && !TaskState.ASSIGNED.isAfter(task.state());
   }
 
-  /** Returns from when on the wait of a task is worth telling. */
+  /** Returns the time from which the task's wait is reported. */
   public static Instant overdueAt(Task task) {
     if (task.status().err() != null || isSlowed(task)) {
       return Instant.MIN;
@@ -45,14 +45,14 @@ public final class TaskWaits {
     return task.desired() == TaskState.READY && RestartBackoff.of(task).isPresent();
   }
 
-  /** Returns what the task waits for; empty if it does not wait, or has not for long. */
+  /** Returns why the task is waiting; empty if it is not waiting, or not yet overdue. */
   public static Optional<String> overdue(SwarmView view, Task task, Instant now) {
     return (waits(task) || isSlowed(task)) && !now.isBefore(overdueAt(task))
         ? Optional.of(reason(view, task, now))
         : Optional.empty();
   }
 
-  /** Returns a task of the service that is overdue to stop, although its node answers. */
+  /** Returns a task of the service that is overdue to stop, although its node is ready. */
   public static Optional<TaskId> notStopping(SwarmView view, ServiceId service, Instant now) {
     return view.tasksOf(service).stream()
         .filter(
@@ -63,7 +63,6 @@ public final class TaskWaits {
         .min(Comparator.naturalOrder());
   }
 
-  /** Returns a task of the service that is overdue to start. */
   public static Optional<TaskId> notStarting(SwarmView view, ServiceId service, Instant now) {
     return view.tasksOf(service).stream()
         .filter(
@@ -74,7 +73,7 @@ public final class TaskWaits {
         .min(Comparator.naturalOrder());
   }
 
-  /** Whether the task has been told to stop and has not, although its node answers. */
+  /** Whether the task has been told to stop and has not, although its node is ready. */
   public static boolean isStopping(SwarmView view, Task task) {
     return waits(task)
         && !task.isRunnable()
@@ -139,7 +138,7 @@ public final class TaskWaits {
     };
   }
 
-  /** A task that is prepared waits for the leader's order to start. */
+  /** Explains why a prepared task has not yet received the leader's order to start. */
   private static String turn(SwarmView view, Task task, Instant now) {
     Instant notBefore = RestartBackoff.expected(view, task);
     if (notBefore != null && now.isBefore(notBefore)) {

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far an upgrade is.
+ * The progress of a Skep upgrade across the nodes of the swarm.
  *
- * @param format that of the swarm's events
- * @param newest the newest format of this release
+ * @param format the event format that the swarm currently writes
+ * @param newest the newest event format that this release supports
  */
 public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
-  /** What a node ran when it last described itself. */
+  /** The release that a node last reported, and the newest event format that it can read. */
   public record NodeRelease(String node, String role, String version, int format) {}
 
-  /** Returns the status, with the nodes in the order of their names. */
+  /** Returns the status, with the nodes sorted by name. */
   public static UpgradeStatus of(SwarmView view) {
     return new UpgradeStatus(
         view.format(),
@@ -38,7 +38,7 @@ public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
         node.release().format());
   }
 
-  /** The names of the nodes that cannot read the newest format. */
+  /** Returns the names of the nodes that cannot read the newest format. */
   public List<String> behind() {
     return nodes.stream().filter(each -> each.format() < newest).map(NodeRelease::node).toList();
   }

@@ -3,15 +3,15 @@ package io.skep.state;
 import java.time.Instant;
 
 /**
- * An object of the view with its positions in the log.
+ * An object of the swarm, with the log indexes of the events that changed it.
  *
  * @param createdIndex the event that created it
  * @param index the last event that changed it; Docker's {@code Version.Index}
  * @param desiredIndex the last event that changed its desired state: a spec, an assignment, or a
  *     task's desired state
- * @param createdShift by how many milliseconds {@link ClockShift} has moved its times since it was
- *     created
- * @param updatedShift the same since it last changed
+ * @param createdShift by how many milliseconds {@link ClockShift} has moved the object's timestamps
+ *     since its creation, to follow jumps of the wall clock
+ * @param updatedShift the same, since the object last changed
  */
 public record Versioned<T>(
     T value,
@@ -20,7 +20,7 @@ public record Versioned<T>(
     long desiredIndex,
     long createdShift,
     long updatedShift) {
-  /** An object whose times have not been moved. */
+  /** Creates an entry whose timestamps have not been shifted. */
   public Versioned(T value, long createdIndex, long index, long desiredIndex) {
     this(value, createdIndex, index, desiredIndex, 0, 0);
   }
@@ -38,12 +38,12 @@ public record Versioned<T>(
         moved, createdIndex, index, desiredIndex, createdShift + millis, updatedShift + millis);
   }
 
-  /** Returns what the clock showed when it was created, given the value's time for that. */
+  /** Converts the value's shifted creation time back to what the wall clock showed then. */
   public Instant shownCreatedAt(Instant createdAt) {
     return createdAt.minusMillis(createdShift);
   }
 
-  /** Returns what the clock showed when it last changed, given the value's time for that. */
+  /** Converts the value's shifted update time back to what the wall clock showed then. */
   public Instant shownUpdatedAt(Instant updatedAt) {
     return updatedAt.minusMillis(updatedShift);
   }

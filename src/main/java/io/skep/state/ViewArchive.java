@@ -2,7 +2,7 @@ package io.skep.state;
 
 import java.time.Instant;
 
-/** Views that are stored outside of memory, so that later ones need not start from event 1. */
+/** Stores views (states of the swarm) on disk, so that a replay need not start from event 1. */
 public interface ViewArchive {
   /** Stores nothing. */
   ViewArchive NONE =
@@ -34,24 +34,15 @@ public interface ViewArchive {
   /** Returns the newest stored view; the empty view if there is none. May read from disk. */
   SwarmView newest();
 
-  /** Returns the index of the newest stored view without events after this index or this time. */
+  /** Returns the index of the newest stored view with no event after this index or time, or 0. */
   long before(long index, Instant time);
 
-  /**
-   * Reads the view with this index from disk. Returns the empty view if it is missing or damaged.
-   */
+  /** Reads the view with this index from disk; the empty view if it is missing or damaged. */
   SwarmView read(long index);
 
-  /**
-   * Returns the latest time of all events in the newest stored view, which is not always that of
-   * the last one; {@link Instant#MIN} if there is none.
-   */
+  /** Returns the maximum event time in the newest stored view, or {@link Instant#MIN} if none. */
   Instant latest();
 
-  /**
-   * Called with each new view, in order. Must return quickly.
-   *
-   * @param latest the latest time of all events in the view
-   */
+  /** Offers each new view for storage, in order, with its maximum event time. Must be quick. */
   void passed(SwarmView view, Instant latest);
 }

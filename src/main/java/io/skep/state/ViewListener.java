@@ -4,13 +4,12 @@ import io.skep.model.EntityKind;
 import java.util.List;
 import java.util.Set;
 
-/** Called for each batch of events, in order, once the view contains them. Must not block. */
+/** Receives each batch of events in order, with the resulting swarm state. Must not block. */
 @FunctionalInterface
 public interface ViewListener {
-  /** Handles the events that led to this view. */
   void changed(SwarmView view, List<LoggedEvent> events);
 
-  /** Returns a listener that passes on only the batches that may change one of these kinds. */
+  /** Wraps a listener so that it gets only the batches that may change an entity of these kinds. */
   static ViewListener of(Set<EntityKind> kinds, ViewListener listener) {
     return (view, events) -> {
       for (LoggedEvent event : events) {

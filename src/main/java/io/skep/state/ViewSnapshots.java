@@ -10,22 +10,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Keeps snapshots of the view, so that an earlier view can be restored by applying only a few
- * events. Most questions are about the recent past, so their distance grows with their age.
+ * Keeps snapshots of the view (the swarm's state), so that an earlier view can be restored by
+ * replaying only a few events. Most queries are about the recent past, so older snapshots are
+ * spaced further apart.
  *
  * <p>A snapshot shares all unchanged data with the current view. In the worst case nothing is
- * shared, so there are limits both for the number of snapshots and for the tasks in them. An
- * archive has views from before the start of this process, and more of them. Thread-safe.
+ * shared, so both the number of snapshots and the tasks in them are limited. The {@link
+ * ViewArchive} on disk has more views, including those from before this process started.
+ * Thread-safe.
  */
 final class ViewSnapshots {
   private record Kept(Instant time, SwarmView view) {}
 
-  /** How many views are kept because somebody asked for them. */
+  /** How many views that were restored for queries are cached. */
   private static final int MOST_RESTORED = 4;
 
   /**
-   * How much later a view in the archive must be than one in memory, in events. Reading it takes
-   * about as long as applying that many.
+   * A view is read from disk only if it is this many events newer than the best one in memory.
+   * Reading it takes about as long as replaying that many events.
    */
   private static final long WORTH_READING = 2_000;
 
@@ -38,13 +40,6 @@ final class ViewSnapshots {
   private long next;
   private Instant latest;
 
-  /**
-   * Creates it without snapshots in memory.
-   *
-   * @param distance the number of events between the newest snapshots
-   * @param mostViews the maximum number of snapshots
-   * @param mostTasks the maximum number of tasks in all snapshots
-   */
   ViewSnapshots(ViewArchive archive, long distance, int mostViews, long mostTasks) {
     this.archive = archive;
     this.latest = archive.latest();
@@ -54,7 +49,7 @@ final class ViewSnapshots {
     this.mostTasks = mostTasks;
   }
 
-  /** Keeps the view after these events, if it is far enough from the last snapshot. */
+  /** Takes a snapshot of the view after these events, if it is far enough from the last one. */
   synchronized void passed(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       Instant time = event.recorded().meta().time();
@@ -79,7 +74,7 @@ final class ViewSnapshots {
     return kept.stream().mapToLong(one -> one.view().tasks().size()).sum();
   }
 
-  /** Returns the place of the snapshot that leaves the smallest gap for its age. */
+  /** Returns the position of the snapshot whose removal leaves the smallest gap for its age. */
   private int leastNeeded(long now) {
     return IntStream.range(1, kept.size() - 1)
         .boxed()
@@ -93,7 +88,7 @@ final class ViewSnapshots {
     return kept.get(at).view().index();
   }
 
-  /** Keeps a view that was restored, in place of the one that was kept for the longest time. */
+  /** Caches a restored view, and evicts the oldest entry if the cache is full. */
   synchronized void restored(SwarmView view) {
     if (view.horizon().isAhead()) {
       return;
@@ -105,9 +100,7 @@ final class ViewSnapshots {
     }
   }
 
-  /**
-   * Returns the newest snapshot or restored view up to this index; the empty view if there is none.
-   */
+  /** Returns the newest snapshot or cached view up to this index, or else the empty view. */
   SwarmView before(long index) {
     return orStored(inMemory(index), index, Instant.MAX);
   }

@@ -16,14 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Connects backup jobs with the local volumes that they back up. */
+/** Relates backup jobs to the local volumes that they back up. */
 public record VolumeBackups(LocalData data) {
-  /** The current copy of a volume, and the slot of a replicated service that needs it. */
+  /** A volume to back up, and the slot of a replicated service whose current data it holds. */
   public record Source(VolumeRecord volume, SlotUse user) {}
 
   /**
-   * Returns what a task of a replicated backup job backs up. The job's slots count from 0 and those
-   * of a service from 1, so a job with as many replicas as the service reaches all of their data.
+   * Returns the volume that a task of a replicated backup job backs up. Job slot n prefers service
+   * slot n + 1, because jobs count from 0 and services from 1. So a job with as many replicas as
+   * the service covers all its data.
    */
   public Optional<Source> sourceOf(Task task) {
     return BackupLabels.volumes(task.spec()).stream()
@@ -35,10 +36,7 @@ public record VolumeBackups(LocalData data) {
                 .thenComparingLong(it -> it.user().slot()));
   }
 
-  /**
-   * Returns the volume of a backup task if the slot has turned to a copy on another node since the
-   * task got its own, as by a restore.
-   */
+  /** Returns a backup task's source volume if that is now on another node, as after a restore. */
   public Optional<VolumeRecord> leftBy(Task task) {
     return data.view()
         .service(task.serviceId())
@@ -49,7 +47,7 @@ public record VolumeBackups(LocalData data) {
         .filter(volume -> !data.node(volume.host()).equals(task.nodeId()));
   }
 
-  /** Returns the spec with which a task runs on a node. A backup learns which data it has there. */
+  /** Returns the task's spec for a node, with {@code SKEP_DATA_SINCE} set for a backup task. */
   public TaskSpec specOn(Task task, NodeId node) {
     if (!"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
         || OneOff.is(task.serviceId())) {
@@ -62,12 +60,12 @@ public record VolumeBackups(LocalData data) {
         .orElse(task.spec());
   }
 
-  /** Returns since when all of these volumes have had their data. */
+  /** Returns the time since which all of these volumes have had their current data. */
   public static Optional<Instant> since(Stream<VolumeRecord> volumes) {
     return volumes.flatMap(record -> Stream.ofNullable(record.dataSince())).max(Instant::compareTo);
   }
 
-  /** Returns the slots that need a volume, without the jobs among them. */
+  /** Returns the slots that need a volume, except those of jobs. */
   private Stream<SlotUse> owners(VolumeRecord record) {
     return data.needing(record).stream()
         .filter(
@@ -77,7 +75,7 @@ public record VolumeBackups(LocalData data) {
                     .isPresent());
   }
 
-  /** Whether a service needs files in a volume, and no job that still exists has backed it up. */
+  /** Whether a service needs the files in a volume, and no existing job has backed it up. */
   public boolean lacksBackup(VolumeRecord record) {
     LastBackup last = record.lastBackup();
     return record.state() == CopyState.FILLED
@@ -85,7 +83,7 @@ public record VolumeBackups(LocalData data) {
         && (last == null || jobsFor(List.of(record.name())).isEmpty());
   }
 
-  /** Returns the backup jobs that mount all of these volumes, by name. */
+  /** Returns the backup jobs that mount all of these volumes, sorted by name. */
   public List<Service> jobsFor(List<String> volumes) {
     return data.view().services().values().stream()
         .map(Versioned::value)
@@ -98,7 +96,7 @@ public record VolumeBackups(LocalData data) {
         .toList();
   }
 
-  /** Whether a volume of a service has been backed up, on any of the nodes that have had it. */
+  /** Whether any volume of a service has been backed up, on any node. */
   public boolean hasBackup(String service) {
     return data.view().shared().localVolumes().namesByService().containsKey(service)
         && data.of(service).stream().anyMatch(record -> record.lastBackup() != null);

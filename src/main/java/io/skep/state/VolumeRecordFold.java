@@ -39,11 +39,15 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one event to the records of local volumes. The homes in the view are those after it. */
+/**
+ * Applies one event to the records of local volumes, after the {@link DataHomes} were updated.
+ *
+ * <p>A record describes one volume on one host, and its <i>users</i> are the service slots that
+ * have mounted it. A slot's <i>home</i> is the node that should have its data, and the volume there
+ * is its <i>current copy</i>. A user's {@link Loss} says how the slot has lost data.
+ */
 final class VolumeRecordFold {
-  /**
-   * How many volumes are remembered whose services are removed, or are global and lack the node.
-   */
+  /** The limit on records whose services are removed, or are global and have lost the node. */
   private static final int MAX_UNUSED = 5_000;
 
   private final long index;
@@ -56,7 +60,7 @@ final class VolumeRecordFold {
     this.index = index;
   }
 
-  /** Returns the view with the records that follow from an event of any entity. */
+  /** Returns the view with its volume records updated for an event of any kind. */
   static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
     VolumeRecordFold fold =
         new VolumeRecordFold(after, logged.index(), logged.recorded().meta().time());
@@ -113,7 +117,10 @@ final class VolumeRecordFold {
     change(records -> records.without(record));
   }
 
-  /** Returns the record of a volume, or a new one, after taking it from an earlier node's ID. */
+  /**
+   * Returns the volume's record for the host's current node ID, or a new record. Removes a record
+   * that is stored under an earlier ID of the host.
+   */
   private VolumeRecord take(DataHost host, String name) {
     Optional<VolumeRecord> found = data().find(host.id(), name);
     found.filter(it -> !it.host().id().equals(host.id())).ifPresent(this::remove);
@@ -152,7 +159,7 @@ final class VolumeRecordFold {
                 new SlotUse(service.name(), id, slot, source, Loss.NONE)));
   }
 
-  /** Notes a run of a backup job. A one-off command of that job, such as a listing, is none. */
+  /** Records a run of a backup job. Ignores one-off commands of the job, such as a listing. */
   private void completed(Task task) {
     NodeId node = task.nodeId();
     if (node == null
@@ -175,7 +182,7 @@ final class VolumeRecordFold {
         .forEach(record -> put(record.withHistory(record.dataSince(), backup)));
   }
 
-  /** Notes the user of a volume, and the copies that its slot has left for this one. */
+  /** Records a user of a volume, and marks the copies that its slot has left for this one. */
   private void used(SwarmView before, Task task, VolumeRecord record, SlotUse user) {
     LocalData earlier = new LocalData(before);
     Loss had =
@@ -186,7 +193,7 @@ final class VolumeRecordFold {
             .orElse(Loss.NONE);
     boolean isCurrent = data().isCurrent(record, user);
     boolean isBack = had == Loss.LEFT && isCurrent && !earlier.isCurrent(record, user);
-    // A slot that is back has mended its loss only once the node shows the volume that it has left.
+    // A slot that returns to a copy with data keeps its loss until the node confirms the volume.
     boolean isMended = had == Loss.ACCEPTED || (isBack && !record.state().needsProtection());
     VolumeRecord next = record.with(user.with(isCurrent && isMended ? Loss.NONE : had));
     if (isCurrent && (!earlier.isCurrent(record, user) || record.users().isEmpty())) {
@@ -194,7 +201,8 @@ final class VolumeRecordFold {
     }
     if (!record.state().needsProtection()
         || (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty())) {
-      // The gate expected nothing here, and the task may write, so what was known may be outdated.
+      // The node's pre-start check expected no data here and the task may write, so the recorded
+      // content may be outdated.
       next = next.with(record.content().unseen());
     }
     put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.kept().withAdopted(task)));
@@ -240,7 +248,8 @@ final class VolumeRecordFold {
       case MoveEvent.OldCopyKept kept ->
           move.parts().get(kept.part()).volumes().stream()
               .flatMap(name -> data().find(move.from().id(), name).stream())
-              // A later move may have brought the data back, and the node then leaves them alone.
+              // Skips volumes that a later move has brought back, because the node does not rename
+              // those.
               .filter(
                   old ->
                       data().currentUsers(old).stream().allMatch(it -> it.slot() == SlotUse.GLOBAL))
@@ -263,7 +272,10 @@ final class VolumeRecordFold {
     }
   }
 
-  /** The new copy gets an ID of its own. A slot that has left the volume has now left that copy. */
+  /**
+   * Records the new copy of a moved volume, which gets its own ID. A slot that had left the old
+   * copy now counts as having left the new one.
+   */
   private void arrived(VolumeRecord old, DataHost to) {
     List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
     if (!slots.isEmpty()) {
@@ -276,7 +288,7 @@ final class VolumeRecordFold {
     put(withoutLoss(old));
   }
 
-  /** A move onto a lost copy does not mend the loss of a slot that has left that copy. */
+  /** Keeps the loss of slots that had left a lost copy, when a move overwrites that copy. */
   private void replacedLost(VolumeRecord lost, VolumeRecord next) {
     VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").unseen();
     put(
@@ -288,7 +300,10 @@ final class VolumeRecordFold {
                         : user));
   }
 
-  /** The source counts as unseen again, as a move keeps its copy when that may be the last one. */
+  /**
+   * Records the copy that an aborted move has kept. The source's state becomes unknown, because a
+   * move keeps its copy when that may be the last one.
+   */
   private void abandoned(VolumeRecord source, DataHost to, String copy) {
     put(withoutLoss(source).on(to).setAsideAs(copy));
     if (source.state() == CopyState.FILLED) {
@@ -300,7 +315,7 @@ final class VolumeRecordFold {
     return record.mapUsers(user -> user.with(Loss.NONE));
   }
 
-  /** Gives a record another name, or drops it if its node had no files to keep. */
+  /** Renames a record to {@code copy}, or drops it if that is null because there were no files. */
   private void setAside(DataHost host, String name, @Nullable String copy) {
     data()
         .find(host.id(), name)
@@ -340,7 +355,8 @@ final class VolumeRecordFold {
                         data().isCurrent(record, user)
                             ? rebound(user.with(lossAfter(seen, before, user.loss())))
                             : user);
-        // A slot with an open loss keeps the backup of its earlier data, which a restore needs.
+        // A slot with an unresolved loss keeps the backup of its earlier data, which a restore
+        // needs.
         boolean startsAfresh =
             !was.lastId().isEmpty()
                 && !was.lastId().equals(seen.id())
@@ -356,7 +372,7 @@ final class VolumeRecordFold {
             record
                 .with(was.with("", CopyState.GIVEN_UP, ""))
                 .mapUsers(user -> data().isCurrent(record, user) ? user.with(loss) : user));
-        // The volumes that a global service has on other nodes are no copies of this one.
+        // Skips global services, whose volumes on other nodes are not copies of this one.
         data().currentUsers(record).stream()
             .filter(user -> asked && user.slot() != SlotUse.GLOBAL)
             .forEach(user -> accept(user.service(), user::sameAs));
@@ -370,7 +386,10 @@ final class VolumeRecordFold {
     }
   }
 
-  /** A lost volume that is back mends the loss, unless another one has got files in between. */
+  /**
+   * Returns a user's loss after the node has reported the volume. A lost volume that reappears
+   * clears the loss, unless another volume of that name received files in the meantime.
+   */
   private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord before, Loss had) {
     VolumeRecord.Content was = before.content();
     if (had == Loss.LEFT) {
@@ -381,8 +400,8 @@ final class VolumeRecordFold {
     if (seen.state() == CopyState.FILLED && was.isFormer(seen.id())) {
       return was.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
     }
-    // A filled volume on another disk counts as a restore only after a recorded loss or a new join.
-    // Otherwise it is taken for a stale one that the disk already had.
+    // A filled volume on another disk counts as a restore only after a recorded loss or a rejoin.
+    // Otherwise it is assumed to be a stale volume that the disk already had.
     boolean isOtherDisk =
         was.state() == CopyState.FILLED
             && seen.state() == CopyState.FILLED
@@ -396,7 +415,7 @@ final class VolumeRecordFold {
     return new SlotUse(user.service(), id, user.slot(), user.source(), user.loss());
   }
 
-  /** A slot loses the home of a mount together with the last volume that it has there. */
+  /** Removes a record, and also the home of each mount for which it was the last current copy. */
   private void forget(VolumeRecord record) {
     List<SlotUse> users = data().currentUsers(record);
     remove(record);
@@ -416,7 +435,7 @@ final class VolumeRecordFold {
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
       copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
       VolumeRecord record = take(event.host(), each.volume());
-      // Restored data have the backup of the copy whose place they take.
+      // Restored data inherit the backup history of the copy that they replace.
       VolumeRecord source =
           earlier
               .currentCopy(record, user)
@@ -454,7 +473,7 @@ final class VolumeRecordFold {
         view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
   }
 
-  /** A removed job, such as a backup, has no claim on the volumes of other services. */
+  /** Removes a deleted job, such as a backup, from the users of other services' volumes. */
   private void dropGuest(LocalData earlier, String service) {
     for (VolumeRecord record : data().of(service)) {
       List<SlotUse> others =

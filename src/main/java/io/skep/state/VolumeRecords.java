@@ -16,11 +16,11 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * The records of all local volumes that services have used. {@link DataHomes} says which of them is
- * the current copy of a slot, and {@link LocalData} joins the two.
+ * The records of all local volumes that services have used, one for each volume and node. {@link
+ * DataHomes} says which node has a slot's current data, and {@link LocalData} joins the two.
  *
- * @param byName the records by the volume's name and its node
- * @param namesByService the names of the volumes that each service has used on some node
+ * @param byName the records by volume name and node
+ * @param namesByService the names of the volumes that each service has used on any node
  */
 public record VolumeRecords(
     PMap<String, PMap<NodeId, VolumeRecord>> byName, PMap<String, PSet<String>> namesByService) {
@@ -29,7 +29,7 @@ public record VolumeRecords(
   private static final Comparator<VolumeRecord> ORDER =
       Comparator.comparing(VolumeRecord::name).thenComparing(each -> each.host().id());
 
-  /** Returns all records, by name and node. */
+  /** Returns all records, sorted by name and node. */
   public List<VolumeRecord> all() {
     return byName.values().stream()
         .flatMap(nodes -> nodes.values().stream())
@@ -37,7 +37,7 @@ public record VolumeRecords(
         .toList();
   }
 
-  /** Returns the records that have a slot of this service among their users, by name and node. */
+  /** Returns the records of the volumes that this service has used, sorted by name and node. */
   public List<VolumeRecord> of(String service) {
     return namesByService.getOrDefault(service, HashTreePSet.empty()).stream()
         .flatMap(name -> named(name).values().stream())
@@ -75,8 +75,8 @@ public record VolumeRecords(
   }
 
   /**
-   * Adds a record for each named volume that has a home and no record. A state that an earlier
-   * release has stored in place of its events has only the homes.
+   * Adds a record for each named volume that only {@code homes} knows, because the state that an
+   * older release stored in place of its events has no records.
    */
   VolumeRecords completedFrom(DataHomes homes) {
     VolumeRecords all = this;

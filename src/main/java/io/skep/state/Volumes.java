@@ -29,11 +29,11 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * The cluster volumes of the swarm, without those that are gone.
+ * The cluster (CSI) volumes of the swarm.
  *
- * @param names the ids of those that Docker's API shows
- * @param users for each volume, the tasks that were assigned with it and have not ended. It may
- *     have been removed since.
+ * @param names the IDs of the volumes that Docker's API lists, by name
+ * @param users the tasks that were assigned each volume and have not ended, even if the volume has
+ *     been removed since
  */
 public record Volumes(
     PMap<VolumeId, Versioned<Volume>> all,
@@ -47,12 +47,11 @@ public record Volumes(
     return Optional.ofNullable(all.get(id)).map(Versioned::value);
   }
 
-  /** Returns the volume with exactly this name. */
   public Optional<VolumeId> named(String name) {
     return Optional.ofNullable(names.get(name));
   }
 
-  /** Returns the volumes that a mount may get, by name. */
+  /** Returns the volumes that match a mount's source name or group, sorted by name. */
   public List<VolumeId> selectedBy(ClusterMount mount) {
     if (mount.group().isEmpty()) {
       return named(mount.source()).stream().toList();
@@ -61,14 +60,14 @@ public record Volumes(
         .values().stream().filter(id -> mount.selects(get(id).orElseThrow().spec())).toList();
   }
 
-  /** Returns those that were removed by force and are still attached, in no order. */
+  /** Returns the volumes that were removed by force and are still attached, in no order. */
   public List<VolumeId> forgotten() {
     return all.size() == names.size()
         ? List.of()
         : all.keySet().stream().filter(id -> !get(id).orElseThrow().listed()).toList();
   }
 
-  /** Returns the earlier volumes with the same data, which were removed by force. */
+  /** Returns the earlier, force-removed volumes that refer to the same data as this one. */
   public List<VolumeId> twins(VolumeId id) {
     Versioned<Volume> own = all.get(id);
     return own == null
@@ -81,12 +80,15 @@ public record Volumes(
             .toList();
   }
 
-  /** Returns the tasks that were assigned with a volume and have not ended, in no order. */
+  /** Returns the tasks that were assigned a volume and have not ended, in no order. */
   public Set<TaskId> usersOf(VolumeId id) {
     return users.getOrDefault(id, HashTreePSet.empty());
   }
 
-  /** Returns a task's slot as the volumes of a group remember it; empty if it does not last. */
+  /**
+   * Returns the key under which a task's slot gets the same volume of a group again. Returns empty
+   * for jobs and removed services, whose slots keep no volume.
+   */
   public Optional<Keeper> keeper(SwarmView view, Task task, String target) {
     NodeId node = task.nodeId();
     return view.service(task.serviceId())
@@ -96,7 +98,7 @@ public record Volumes(
         .map(slot -> new Keeper(task.serviceName(), slot, target));
   }
 
-  /** Returns a node as an attachment of the volume remembers it; empty if it lacks the driver. */
+  /** Returns the node as an attachment records it; empty if the node lacks the volume's driver. */
   public static Optional<Attachment.Host> host(NodeId id, Node node, Volume volume) {
     String hostname =
         Optional.ofNullable(node.description()).map(NodeDescription::hostname).orElse(id.value());
@@ -104,7 +106,7 @@ public record Volumes(
         .map(driver -> new Attachment.Host(id, hostname, driver.nodeId()));
   }
 
-  /** Returns who can unmount a volume: its node, or one as which that machine has joined again. */
+  /** Returns the node that can unmount a volume: the attached one, or the same machine rejoined. */
   public static Optional<NodeId> speaker(SwarmView view, Volume volume, Attachment attachment) {
     if (view.node(attachment.node()).filter(it -> !it.value().isDown()).isPresent()) {
       return Optional.of(attachment.node());
@@ -117,7 +119,10 @@ public record Volumes(
         .min(Comparator.naturalOrder());
   }
 
-  /** Returns the nodes that may have had a volume after this view, if that matters. */
+  /**
+   * Returns the hosts that may have attached a volume since this view, as after a restore. Returns
+   * none if the volume needs no fencing, was never created or is being deleted.
+   */
   public static List<Attachment.Host> suspects(SwarmView view, Volume volume) {
     VolumeInfo info = volume.info();
     if (volume.stage() == Volume.Stage.DELETING || info == null || !volume.mode().needsFencing()) {
@@ -137,8 +142,8 @@ public record Volumes(
   }
 
   /**
-   * Says that a mount selects no volume, and which one may be meant. Under access control it
-   * suggests no similar name, which may be that of another team.
+   * Returns the error message for a mount that matches no volume. Suggests no similar spelling
+   * under access control, because that name may belong to another team.
    */
   public static String missing(SwarmView view, ClusterMount mount) {
     Set<String> names = view.shared().volumes().names().keySet();
@@ -146,7 +151,7 @@ public record Volumes(
     if (mount.group().isPresent()) {
       return "there is no cluster volume in group " + mount.group().orElseThrow();
     }
-    // A stack puts its own name before that of a volume which its file does not declare external.
+    // A stack prefixes its name to each volume that its file does not declare external.
     Optional<String> meant =
         names.stream().filter(other -> name.endsWith("_" + other)).sorted().findFirst();
     return "there is no cluster volume "
@@ -160,7 +165,6 @@ public record Volumes(
             .orElse("");
   }
 
-  /** Applies an event of a volume. */
   static SwarmView apply(SwarmView view, LoggedEvent logged, VolumeEvent event) {
     Volumes known = view.shared().volumes();
     VolumeId id = new VolumeId(logged.id());
@@ -190,7 +194,7 @@ public record Volumes(
     return new Volumes(all.minus(id), name.map(names::minus).orElse(names), users);
   }
 
-  /** Keeps the users in line with an event that has led from one view to the other. */
+  /** Updates the index of the tasks that use each volume after a task event. */
   static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
     if (logged.kind() != EntityKind.TASK) {
       return after;

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether Skep 0.1.0 can read a log of format 1. It may not, because Skep 0.2.0 wrote some events
- * of format 2 before an upgrade was finished. No release has written events of a later format
- * early.
+ * Tracks whether a swarm whose log has format 1 can still be downgraded to Skep 0.1.0. It may not,
+ * because Skep 0.2.0 wrote some events of format 2 before an upgrade was finished. No release has
+ * written events of a later format early.
  *
- * @param read the index of the last event that was looked at
+ * @param read the index of the last event that was checked
  * @param closedBy the first event that 0.1.0 cannot read
  */
 public record WayBack(long read, Optional<Obstacle> closedBy) {
-  /** Before the first event. */
+  /** The result before any event was checked: a downgrade is possible. */
   public static final WayBack OPEN = new WayBack(0, Optional.empty());
 
-  /** An event that closed the way back, and the feature that it belongs to. */
+  /** An event that prevents the downgrade, and the feature that it belongs to. */
   public record Obstacle(long index, String feature) {}
 
-  /** Returns the result after these further events. */
+  /** Returns the result after checking these further events. */
   public WayBack after(List<LoggedEvent> events) {
     return new WayBack(
         events.isEmpty() ? read : events.getLast().index(),
@@ -49,7 +49,7 @@ public record WayBack(long read, Optional<Obstacle> closedBy) {
     };
   }
 
-  /** Whether 0.1.0 would drop parts of this spec, and so have another network. */
+  /** Whether 0.1.0 would ignore parts of this spec, and so create a different network. */
   public static boolean hasNewFields(NetworkSpec spec) {
     String from = spec.configFrom();
     List<NetworkSpec.IpamPool> pools = spec.pools();
@@ -60,7 +60,7 @@ public record WayBack(long read, Optional<Obstacle> closedBy) {
                 .anyMatch(reserved -> reserved != null && !reserved.isEmpty()));
   }
 
-  /** The oldest release that can read the log of a swarm with this format. */
+  /** Returns the oldest release that can read the log of a swarm with this format. */
   public Release oldest(int format) {
     return Release.oldestWith(
         closedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format);

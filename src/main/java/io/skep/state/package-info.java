@@ -1,4 +1,4 @@
-/** The view: the state of the swarm as derived from its events. Immutable and indexed. */
+/** The view: the immutable, indexed state of the swarm, computed from the event log. */
 @NullMarked
 package io.skep.state;
 

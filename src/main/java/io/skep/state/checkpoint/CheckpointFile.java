@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file of a stored view, named {@code INDEX-MILLIS.view}.
+ * A file that stores a checkpoint of the swarm's state, named {@code INDEX-MILLIS.view}.
  *
- * @param index the last event of the view
- * @param latest the latest time of its events, in milliseconds, rounded up
+ * @param index the log index of the last event in the checkpoint
+ * @param latest the latest time of its events, rounded up to milliseconds
  */
 record CheckpointFile(long index, Instant latest, Path path) {
   private static final Pattern NAME = Pattern.compile("([0-9]{1,18})-([0-9]{1,15})\\.view");
@@ -21,7 +21,7 @@ record CheckpointFile(long index, Instant latest, Path path) {
         index, Instant.ofEpochMilli(millis), folder.resolve(index + "-" + millis + ".view"));
   }
 
-  /** Parses the name; empty if it is no complete checkpoint. */
+  /** Parses a file name; empty if it is not the name of a complete checkpoint. */
   static Optional<CheckpointFile> of(Path file) {
     Matcher name = NAME.matcher(file.getFileName().toString());
     return name.matches()

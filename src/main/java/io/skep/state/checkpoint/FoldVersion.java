@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Identifies the code that computes views from events. Another version of it may compute other
- * views from the same events, or store them in another form.
+ * A checksum of the code that computes the swarm's state from events. Code with a different
+ * checksum may compute a different state from the same events, or store it in a different form.
  */
 final class FoldVersion {
   private static final String CODE = "io/skep/(model|entity|state)/.*\\.class";
@@ -26,14 +26,15 @@ final class FoldVersion {
 
   private FoldVersion() {}
 
-  /** Returns the checksum of all classes that take part, as 8 hexadecimal digits. */
+  /** Returns the checksum of all classes involved, as 8 hexadecimal digits. */
   static String current() {
     return CURRENT;
   }
 
   private static String compute() {
     try {
-      // Classes from a start-up cache have no code source if their jar was moved, as by a package.
+      // Locates the jar by a resource URL, because classes from the JVM's start-up cache have no
+      // code source if their jar was moved, as it is when installed from a package.
       String own = "io/skep/state/SwarmView.class";
       String url = String.valueOf(SwarmView.class.getResource("/" + own));
       Path code = Path.of(new URI(url.replace(own, "").replaceAll("^jar:|!/$", "")));

@@ -14,15 +14,15 @@ import java.util.Arrays;
 import java.util.Enumeration;
 
 /**
- * Encrypts a file in blocks. Each block is bound to the file's name and its position, and the last
- * one is marked, so that missing and exchanged blocks are noticed.
+ * Encrypts a file in blocks. Each block is authenticated together with the file's name and its
+ * position, and the last one is marked, so that missing or swapped blocks are detected.
  */
 final class SealedBlocks {
   private static final int BLOCK_BYTES = 1 << 20;
 
   private SealedBlocks() {}
 
-  /** Encrypts what is written to the returned stream. The file is complete once it is closed. */
+  /** Returns an encrypting stream. The file is complete only once the stream is closed. */
   static OutputStream writer(OutputStream file, String name, PayloadCipher cipher) {
     return new BufferedOutputStream(
         new Writer(new DataOutputStream(file), name, cipher), BLOCK_BYTES);

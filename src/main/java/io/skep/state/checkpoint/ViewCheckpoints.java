@@ -33,22 +33,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores views in a directory as the log grows, each in a file.
+ * Periodically writes the view (the swarm's state) to a checkpoint file as the event log grows.
  *
- * <p>They are a cache: what is missing is computed from the log. Files of another {@link #FOLD},
- * damaged ones, and those that do not match the log are deleted. They are encrypted like the
- * events. Thread-safe.
+ * <p>The files are a cache: anything missing is computed from the log. Files of another {@link
+ * #FOLD} version, damaged files, and files that do not match the log are deleted. They are
+ * encrypted like the events. Thread-safe.
  */
 public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ViewCheckpoints.class);
 
   /**
-   * Names the rules by which views follow from events. It changes only with a release that computes
-   * another view from the same events, so that other upgrades need not read the log.
+   * The version of the rules that compute views from events. Raised only by a release that computes
+   * a different view from the same events, so that other upgrades need not replay the log.
    */
   static final String FOLD = "fold-3";
 
-  /** How long a start waits for a database that has not responded yet. */
+  /** How long startup waits for a journal database that has not responded yet. */
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);
 
   private static final int TASKS_PER_DISTANCE = 10_000;
@@ -67,26 +67,20 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   private volatile long notBefore = System.nanoTime();
   private volatile Listener listener = (before, view) -> {};
 
-  /** Is told of each new checkpoint. */
   @FunctionalInterface
   public interface Listener {
-    /**
-     * Called after a view was stored. Must return quickly.
-     *
-     * @param before the index of the checkpoint before it, 0 if there is none
-     */
+    /** Called after each write, with the previous checkpoint's index or 0. Must return quickly. */
     void written(long before, SwarmView view);
   }
 
   /**
-   * Limits for the number of checkpoints, and what they may cost.
+   * Limits on the number and cost of checkpoints, from {@code skep.checkpoints}.
    *
-   * @param distance the number of events between two checkpoints, for each 10,000 tasks
-   * @param bytes the maximum size of all files; if it is exceeded, every other one is deleted
+   * @param distance the number of events between two checkpoints, per 10,000 tasks
+   * @param bytes the maximum size of all files; if it is exceeded, every other file is deleted
    * @param rest a checkpoint is followed by a pause of this many times its duration
    */
   public record Limits(long distance, long bytes, int rest) {
-    /** Reads the limits from {@code skep.checkpoints}. */
     public static Limits of(Config checkpoints) {
       return new Limits(
           checkpoints.getLong("distance"),
@@ -105,12 +99,10 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   /**
-   * Opens the directory, or creates it.
+   * Opens the directory, creating it if necessary.
    *
-   * @param log the log that the views are computed from
-   * @param settled whether all that the events so far demand from this manager is done. A start
-   *     from a checkpoint does not see earlier events again, so none is written before.
-   * @throws IOException if the directory cannot be created or read
+   * @param settled whether this manager has finished the side effects of all events so far. No
+   *     checkpoint is written until then, because a start from it does not replay earlier events.
    */
   public static ViewCheckpoints open(
       Path folder, EventLog log, PayloadCipher cipher, Limits limits, BooleanSupplier settled)
@@ -130,17 +122,16 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       CheckpointFile.of(file)
           .ifPresentOrElse(
               found -> checkpoints.files.put(found.index(), found),
-              () -> delete(file)); // was not complete when the process ended
+              () -> delete(file)); // incomplete when the process ended
     }
     return checkpoints;
   }
 
-  /** Sets the listener, which replaces the one before. */
   public void listen(Listener next) {
     listener = next;
   }
 
-  /** Returns the newest view that matches the log, and deletes those that never will. */
+  /** Returns the newest view that matches the log, and deletes checkpoints that never will. */
   @Override
   public SwarmView newest() {
     long patience = System.nanoTime() + LOG_WAIT.toNanos();
@@ -160,7 +151,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     return SwarmView.empty();
   }
 
-  /** Whether a database has yet to deliver the event of the newest view. */
+  /** Whether the journal database has yet to deliver the last event of the newest checkpoint. */
   private boolean isStillRead() {
     long last = log.lastIndex();
     return last == 0 || last < Math.min(files.lastKey(), log.highestSeen());
@@ -204,7 +195,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     return SwarmView.empty();
   }
 
-  /** Identifies the event with this index, in words that no event of another log has. */
+  /** Returns a text that identifies the event at this index, and differs for any other log. */
   private String lastEvent(long index) {
     StoredEvent event =
         log.get(index).orElseThrow(() -> new IllegalStateException("no event " + index));
@@ -213,7 +204,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
 
   @Override
   public void passed(SwarmView view, Instant latest) {
-    // They still have what the retention has removed from the log.
+    // Deletes old checkpoints, because they contain data that retention has removed from the log.
     files.headMap(view.horizon().index()).values().forEach(this::forget);
     long newest = files.isEmpty() ? 0 : files.lastKey();
     if (view.index() - newest >= distance(view)
@@ -226,7 +217,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     }
   }
 
-  /** Grows with the view, so that the cost of checkpoints for each event does not. */
+  /** The interval grows with the view, so that the checkpoint cost per event stays constant. */
   private long distance(SwarmView view) {
     return limits.distance() * Math.max(1, view.tasks().size() / TASKS_PER_DISTANCE);
   }
@@ -256,7 +247,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     }
   }
 
-  /** Deletes every other file, except the newest, until the rest is small enough. */
+  /** Deletes every other file, except the newest, until the total size is within the limit. */
   private void thin() {
     while (files.size() > 2 && size() > limits.bytes()) {
       List<CheckpointFile> older = List.copyOf(files.headMap(files.lastKey()).values());
@@ -267,11 +258,11 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   private long size() {
-    // The size of a file that somebody has deleted is 0.
+    // A file that was deleted externally counts as 0 bytes.
     return files.values().stream().mapToLong(file -> file.path().toFile().length()).sum();
   }
 
-  /** Deletes the checkpoints after this index, as they are wrong. */
+  /** Deletes the checkpoints after this index, which are known to be wrong. */
   public void forgetAfter(long index) {
     files.tailMap(index, false).values().forEach(this::forget);
   }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the content of a view, so that managers can compare theirs without sending them.
+ * Hashes of a view (the swarm's state), so that managers can compare theirs without sending them.
  *
- * @param version identifies the code that computed the view; those of different versions cannot be
- *     compared
- * @param parts SHA-256 of each part of the view, such as its services, in hexadecimal digits
+ * @param version identifies the code that computed the view; digests of different versions cannot
+ *     be compared
+ * @param parts the hexadecimal SHA-256 of each part of the view, such as its services
  */
 public record ViewDigest(String version, SortedMap<String, String> parts) {
 

@@ -38,8 +38,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * Writes and reads a view as CBOR. The log has views in this form in place of archived events, so
- * later releases must read it; see {@code docs/dev/storage-format.md}.
+ * Writes and reads a view (the swarm's state) as CBOR. The log stores views in this form in place
+ * of archived events, so later releases must read it; see {@code docs/dev/storage-format.md}.
  */
 public final class ViewFormat {
   private static final String SEPARATOR = "|";
@@ -67,29 +67,26 @@ public final class ViewFormat {
     CBOR.writeValue(out, view);
   }
 
-  /** Returns a part of a view in a form that does not depend on the order of its maps. */
+  /** Serializes part of a view in a form that does not depend on the order of its maps. */
   static byte[] sorted(Object part) throws IOException {
     return SORTED.writeValueAsBytes(CBOR.<JsonNode>valueToTree(part));
   }
 
-  /** Reads a view. */
   public static SwarmView read(InputStream in) throws IOException {
     return CBOR.readValue(in, SwarmView.class);
   }
 
-  /** Returns a state, compressed. */
   public static byte[] packed(ArchivedState state) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     CBOR.writeValue(new GZIPOutputStream(bytes), state);
     return bytes.toByteArray();
   }
 
-  /** Reads what {@link #packed} has returned. */
   public static ArchivedState unpacked(InputStream in) throws IOException {
     return CBOR.readValue(new GZIPInputStream(in), ArchivedState.class);
   }
 
-  /** The keys of maps that are no single value, and sorted maps, which Jackson does not know. */
+  /** Adds what Jackson lacks: composite map keys, and persistent sorted maps. */
   private static SimpleModule keys() {
     return new SimpleModule()
         .addKeySerializer(ObjectName.class, key(ObjectName.class, ViewFormat::text))
@@ -99,7 +96,7 @@ public final class ViewFormat {
         .addDeserializer(PSortedMap.class, new StdDelegatingDeserializer<>(new Sorting()));
   }
 
-  /** Reads the only sorted map of the view, from indexes of the log to nodes. */
+  /** Converts the view's only sorted map, from log indexes to removed nodes. */
   private static final class Sorting
       extends StdConverter<Map<Long, NodeId>, PSortedMap<Long, NodeId>> {
     @Override

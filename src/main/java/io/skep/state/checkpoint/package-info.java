@@ -1,4 +1,4 @@
-/** Stores views on disk, so that later ones need not be restored from the first event. */
+/** Stores the swarm's state on disk, so that a replay need not start from the first event. */
 @NullMarked
 package io.skep.state.checkpoint;
 
